@@ -1,21 +1,19 @@
 #!/usr/bin/env bash
 # Lets the build of a release make the runs that ReleasedRunsIT resumes, and stores them under its commit.
 #
-#   integration-tests/make-released-runs.sh CHECKOUT [in-sft] [in-grpo] [series]
+#   integration-tests/make-released-runs.sh CHECKOUT [in-sft] [in-grpo] [series] [chat] [bfloat16] [tuned]
 #
-# CHECKOUT is a clean clone at the release's commit. The default is all three. If the release's folder already has a
-# recipe.yaml or a series.yaml, it is used instead of the common one.
+# CHECKOUT is a clean clone at the release's commit. The default is all six. The last three have recipes of their own,
+# and go to the folder COMMIT_NAME. A recipe.yaml or series.yaml that a folder already has replaces the common one.
 set -euo pipefail
 
 checkout=$(cd "${1:?Missing value: CHECKOUT}" && pwd)
 shift
-(($#)) || set -- in-sft in-grpo series
+(($#)) || set -- in-sft in-grpo series chat bfloat16 tuned
 released=$(cd "$(dirname "$0")/src/test/resources/released" && pwd)
 commit=$(git -C "$checkout" rev-parse --short=8 HEAD)
-stored=$released/$commit
 # Runs record absolute paths. The test replaces this one in its copies.
 work=/tmp/waggle-release
-made=$work/$commit
 
 die() {
   printf '%s\n' "$1" >&2
@@ -27,9 +25,13 @@ waggle() { # becomes the Java process, so call it in a subshell
   exec "$checkout/waggle" "$@" --master 'local[2]'
 }
 
+# Works on the folder $1 from now on, whose file $2 is by default the common recipe $3.
 use_recipe() {
-  [[ -f $stored/$1 ]] || cp "$released/$1" "$stored/$1"
-  cp "$stored/$1" "$made/$1"
+  stored=$released/$1
+  made=$work/$1
+  mkdir -p "$made" "$stored"
+  [[ -f $stored/$2 ]] || cp "$released/$3" "$stored/$2"
+  cp "$stored/$2" "$made/$2"
 }
 
 # Stores what the run in $1 reached, in the folder $2.
@@ -48,31 +50,30 @@ store() {
 
 finish_once() {
   [[ ! -d $made/finished ]] || return 0
-  use_recipe recipe.yaml
   (waggle train "$made/recipe.yaml" --run "$made/finished")
   store_result "$made/finished" finished
 }
 
-# Sends the run $1 SIGTERM after step $2. The step at work may still end.
+# Sends the run $1 SIGTERM after step $2, of its trial $3 if it is tuned. The step at work may still end.
 interrupt() {
-  local run=$made/$1 driver checkpoints
+  local run=$made/$1 watched=$made/$1${3:+/trials/$3} driver checkpoints
   finish_once
   waggle train "$made/recipe.yaml" --run "$run" &
   driver=$!
-  until grep -qs "\"step\":$2," "$run/metrics.jsonl"; do
+  until grep -qs "\"step\":$2," "$watched/metrics.jsonl"; do
     kill -0 "$driver" || die "The run ended before step $2"
     sleep 0.01
   done
   kill "$driver"
   wait "$driver" || (($? == 143))
-  checkpoints=("$run"/checkpoints/step-*)
+  checkpoints=("$watched"/checkpoints/step-*)
   ((10#${checkpoints[-1]##*-} <= $2 + 1)) || die "The run stopped too late, at ${checkpoints[-1]}: try again"
   store "$1"
 }
 
 # The stored series has seen the first day only. Its result is that of the second.
 series() {
-  use_recipe series.yaml
+  use_recipe "$commit" series.yaml series.yaml
   mv "$work/sums/day=2" "$work/later"
   (waggle scheduled "$made/series.yaml" --series "$made/series")
   store series
@@ -83,13 +84,15 @@ series() {
 
 mkdir "$work"
 trap 'rm -rf "$work"' EXIT
-mkdir -p "$made" "$stored"
-cp -R "$released/model" "$released/sums" "$work"
+cp -R "$released/model" "$released/chat-model" "$released/sums" "$work"
 for kind in "$@"; do
   case $kind in
-    in-sft) interrupt in-sft 4 ;;
-    in-grpo) interrupt in-grpo 14 ;;
+    in-sft) use_recipe "$commit" recipe.yaml recipe.yaml; interrupt in-sft 4 ;;
+    in-grpo) use_recipe "$commit" recipe.yaml recipe.yaml; interrupt in-grpo 14 ;;
+    chat) use_recipe "${commit}_chat" recipe.yaml chat.yaml; interrupt in-sft 4 ;;
+    bfloat16) use_recipe "${commit}_bfloat16" recipe.yaml bfloat16.yaml; interrupt in-grpo 14 ;;
+    tuned) use_recipe "${commit}_tuned" recipe.yaml tuned.yaml; interrupt among-trials 13 trial-1 ;;
     series) series ;;
-    *) die "Invalid run: $kind (must be in-sft, in-grpo or series)" ;;
+    *) die "Invalid run: $kind (must be in-sft, in-grpo, series, chat, bfloat16 or tuned)" ;;
   esac
 done

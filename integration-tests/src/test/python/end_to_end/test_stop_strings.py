@@ -2,14 +2,11 @@
 
 import json
 
-import pytest
-
 from support.cli import SPARK, to_jsonl
 from support.tool_models import save_scripted_model
 
 
-@pytest.mark.parametrize(("inherits", "evaluated"), [(True, 1), (False, 0)])
-def test_evaluators_stop_where_training_does(waggle, tmp_path, inherits, evaluated):
+def test_evaluators_stop_where_training_does(waggle, tmp_path):
     model = save_scripted_model(tmp_path / "policy", {"#sum#": ["It is 7.\nQuestion: What is 5 + 3?"]})
     (tmp_path / "rows.jsonl").write_text(to_jsonl({"question": f"{n} + {7 - n} #sum#", "answer": "7"} for n in range(8)))
     sampler = {"settings": {"max-tokens": 8, "stop": ["Question:"]}}
@@ -17,7 +14,6 @@ def test_evaluators_stop_where_training_does(waggle, tmp_path, inherits, evaluat
         "models": str(model),
         "task": {"path": str(tmp_path / "rows.jsonl"), "held-out": 0.5},
         "rewards": "math",
-        "validation": {"inherit-limits": inherits},
         "phases": [{"type": "grpo", "steps": 1, "problems": 2, "allocator": 2, "sampler": sampler}],
     }
     (tmp_path / "recipe.yaml").write_text(json.dumps(recipe))
@@ -25,4 +21,4 @@ def test_evaluators_stop_where_training_does(waggle, tmp_path, inherits, evaluat
     waggle("train", tmp_path / "recipe.yaml", "--run", tmp_path / "run", *SPARK)
 
     line = json.loads((tmp_path / "run/metrics.jsonl").read_text())
-    assert (line["reward/mean"], line["eval/held-out/mean-score"]) == (1, evaluated)
+    assert (line["reward/mean"], line["eval/held-out/mean-score"]) == (1, 1)

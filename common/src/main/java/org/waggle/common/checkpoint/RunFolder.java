@@ -8,6 +8,7 @@ import org.apache.hadoop.fs.Path;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.message.Term;
+import org.waggle.common.recipe.migration.StoredFormat;
 import org.waggle.common.recipe.yaml.RecipeSecrets;
 import org.waggle.common.storage.LiteralPaths;
 import org.waggle.common.storage.Storage;
@@ -61,7 +62,8 @@ public record RunFolder(Path root, Path owner) {
     /** Undoes the creation of a run that has not begun to train, so that a new one can start in its folder. */
     public void withdraw(Storage storage) {
         // The recipe goes first, since it is what makes the folder a run.
-        Stream.of(recipe(), redactedRecipe(), rawRecipe(), placement()).forEach(storage::delete);
+        Stream.of(recipe(), redactedRecipe(), rawRecipe(), originalRecipe(), placement())
+                .forEach(storage::delete);
     }
 
     static RunException unwritable(Path root, RunException cause) {
@@ -114,9 +116,13 @@ public record RunFolder(Path root, Path owner) {
         return new Path(root, "recipe.yaml");
     }
 
-    /** Reads the text of {@link #recipe()}. */
+    /** Reads the text of {@link #recipe()}, which then states its format. A later format is refused. */
     public String readRecipe(Storage storage) {
-        return new String(storage.read(recipe()), StandardCharsets.UTF_8);
+        return readRecipe(storage, recipe());
+    }
+
+    private static String readRecipe(Storage storage, Path file) {
+        return StoredFormat.stated(Storage.shown(file), new String(storage.read(file), StandardCharsets.UTF_8));
     }
 
     /** Writes {@link #recipe()}. One that holds a secret is private, and other users get a redacted copy. */
@@ -133,11 +139,11 @@ public record RunFolder(Path root, Path owner) {
 
     /** As {@link #readRecipe}, for readers that need no secrets. Any user who may read the run can call it. */
     public String readPublicRecipe(Storage storage) {
-        return new String(storage.read(publicRecipe(storage)), StandardCharsets.UTF_8);
+        return readRecipe(storage, publicRecipe(storage));
     }
 
     /** Returns {@link #recipe()}, or its redacted copy if this user may read only that. */
-    public Path publicRecipe(Storage storage) {
+    private Path publicRecipe(Storage storage) {
         if (storage.exists(redactedRecipe())) {
             try {
                 storage.read(recipe(), 1);
@@ -157,11 +163,9 @@ public record RunFolder(Path root, Path owner) {
         return new Path(root, "given.yaml");
     }
 
-    /** Returns whether the folder contains a run whose unresolved recipe matches the predicate. */
-    public boolean isOf(Storage storage, Predicate<String> given) {
-        return storage.exists(recipe())
-                && storage.exists(rawRecipe())
-                && given.test(new String(storage.read(rawRecipe()), StandardCharsets.UTF_8));
+    /** The recipe as it was before {@link StoredRun#migrate} rewrote it. */
+    public Path originalRecipe() {
+        return new Path(root, "recipe.original.yaml");
     }
 
     /** Returns this folder if it holds no run, else the first unused one of NAME-2, NAME-3, …. */
@@ -188,7 +192,7 @@ public record RunFolder(Path root, Path owner) {
         return new Path(root, WARNINGS);
     }
 
-    /** The evaluation before the first update, as one line like those of {@link #metrics}. Older runs lack it. */
+    /** The evaluation before the first update, as one line like those of {@link #metrics}. */
     public Path initialMetrics() {
         return new Path(owner, "initial-metrics.jsonl");
     }
@@ -225,7 +229,7 @@ public record RunFolder(Path root, Path owner) {
         storage.replace(file, bytes, Umask.PRIVATE);
     }
 
-    /** The versions of the Python code that trained the run, each with its first step. Release 0.2.0 wrote none. */
+    /** The versions of the Python code that trained the run, each with its first step. */
     public Path codeHistory() {
         return new Path(code(), "history.json");
     }
@@ -283,7 +287,7 @@ public record RunFolder(Path root, Path owner) {
         return new Path(owner, SCORED_TOKEN);
     }
 
-    /** The builds of Waggle that trained the run, each with its first step. Runs before 0.2.0 lack it. */
+    /** The builds of Waggle that trained the run, each with its first step. */
     public Path versions() {
         return new Path(root, "versions.json");
     }

@@ -27,7 +27,7 @@ public sealed interface AdapterRecipe extends Component {
     /** Continues training the adapter that an earlier phase or run saved in the model's folder. */
     @Doc("Continues training the adapter stored in the model's folder.")
     record Kept(
-            @Later @Default("0") @Doc("LoRA dropout in supervised phases, in [0, 1). The folder's rate is not used.")
+            @Default("0") @Doc("LoRA dropout in supervised phases, in [0, 1). The folder's rate is not used.")
             double dropout)
             implements AdapterRecipe {
 
@@ -53,28 +53,23 @@ public sealed interface AdapterRecipe extends Component {
                             + " all-linear, query-value, any-of NAME NAME … (skips those that the model lacks) or matching REGEX.")
             List<String> targets,
 
-            @Later
             @Default("uniform")
             @Doc("Initialization of A: uniform (Kaiming), or gaussian with standard deviation 1 / rank. B starts at 0.")
             Init init,
 
-            @Later
             @Default("0")
             @Doc(
                     "Probability that an input of A is zeroed in supervised phases, in [0, 1). RL and evaluation have no dropout.")
             double dropout,
 
-            @Later
             @Default("[]")
             @Doc("Layers whose targets are adapted, counted from 0 (PEFT's layers_to_transform); empty for all.")
             List<Integer> layers,
 
-            @Later
             @Default("[]")
             @Doc("Modules that are trained in full and saved with the adapter: embeddings, lm_head or norms.")
             List<String> modulesToSave,
 
-            @Later
             @Default("false")
             @Doc("Whether tied embeddings stay tied to the LM head if modules-to-save names either. Otherwise only the"
                     + " named ones are trained, separately.")

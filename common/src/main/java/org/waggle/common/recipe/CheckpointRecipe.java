@@ -25,12 +25,10 @@ public record CheckpointRecipe(
                         + " or a step metric after train/, such as train/reward/mean. Empty disables it.")
         String best,
 
-        @Later
         @Default("auto")
         @Doc("Direction in which that metric improves; auto is lower for loss and train/loss, else higher.")
         Criterion.Better better,
 
-        @Later
         @Default("last")
         @Doc("The checkpoint that stands for the run in export, generate, evaluate and the fitted model.")
         Result result,

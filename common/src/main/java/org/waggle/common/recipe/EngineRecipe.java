@@ -21,7 +21,6 @@ public record EngineRecipe(
         @Auto(Choice.THREADS) @Doc("Number of libtorch threads per gradient lane.")
         int threadsPerLane,
 
-        @Later
         @Default("1")
         @Auto(Choice.GPUS_PER_LANE)
         @Doc(
@@ -29,7 +28,6 @@ public record EngineRecipe(
                         + " model fits. Rollouts still need a whole copy on each GPU, or vLLM. Defaults to auto if lanes is auto.")
         int gpusPerLane,
 
-        @Later
         @Default("1")
         @Auto(Choice.LANES_PER_TASK)
         @Doc("Number of gradient lanes in one Spark task, which sums their gradients on its GPUs before the shuffle."
@@ -57,7 +55,6 @@ public record EngineRecipe(
         @Doc("Generation batch size: sequences decoded concurrently per rollout lane. The KV cache grows with it.")
         int slots,
 
-        @Later
         @Default("0")
         @Doc(
                 "Limit on a rollout lane's KV cache on a GPU, in MiB. When it is full, sequences wait; four always fit. 0 gives"
@@ -70,12 +67,10 @@ public record EngineRecipe(
         int microBatchTokens,
 
         @Default("auto")
-        @FormerDefault("true")
         @Doc("Recomputes activations in the backward pass, which saves memory and takes about a third longer. auto does"
                 + " so on GPUs, and on CPUs that lack the memory to keep them. Does not affect gradients.")
         GradientCheckpointing gradientCheckpointing,
 
-        @Later
         @Default("auto")
         @Doc("What stays in host memory instead of on the GPU: none, activations (the checkpointed layer inputs), base"
                 + " (also a LoRA base model; generation then needs vLLM) or auto (the least that fits). Requires"
@@ -91,16 +86,10 @@ public record EngineRecipe(
                 + " before Volta, on which it defaults to float32.")
         Precision precision,
 
-        @Later
         @Default("true")
         @Doc("Whether a GPU computes a language model's gradients in a fixed order, so that runs are bitwise"
                 + " reproducible. false lets FlashAttention add in any order, which saves it work and memory.")
         boolean deterministic,
-
-        @Later("exact")
-        @Default("auto")
-        @Doc("Has no effect, and is accepted for older recipes: generation always uses the exact weights.")
-        DecodingPrecision decodingWeights,
 
         @Default("30")
         @Doc("Timeout in seconds for one component call, such as scoring a group. The run fails if it is exceeded.")
@@ -112,7 +101,6 @@ public record EngineRecipe(
                 + " affect results.")
         PlacementRecipe placement,
 
-        @Later("'2'")
         @NameOrIndex
         @Default(StateReplicas.AUTO)
         @Doc("Copies of the optimizer state on a cluster: 1, 2 or auto. With 2, a lost executor costs no step. With 1,"

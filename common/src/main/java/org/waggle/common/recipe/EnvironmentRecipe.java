@@ -12,7 +12,7 @@ public record EnvironmentRecipe(
         @Default("none") @Doc("Tools or a game that the policy interacts with over several turns.")
         Environment environment,
 
-        @Later @Default(EpisodeRecipe.DEFAULT_KEYS) @Doc("Limits on the turns and tokens of an episode.")
+        @Default(EpisodeRecipe.DEFAULT_KEYS) @Doc("Limits on the turns and tokens of an episode.")
         EpisodeRecipe episodes,
 
         @Default("{}") @Doc("The time limit of the environment.")

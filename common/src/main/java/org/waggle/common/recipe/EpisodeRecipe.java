@@ -20,7 +20,6 @@ public record EpisodeRecipe(
         @Doc("Maximum prompt length with tool schemas and the first observation, >= 1. A longer one fails its episode.")
         int maxPromptTokens,
 
-        @Later
         @Default("observe")
         @Doc("After a tool call that cannot be parsed, the policy observes an error (observe), or its turn counts as"
                 + " the final answer, as in TRL (end).")

@@ -7,7 +7,6 @@ import org.waggle.common.failure.Check;
 
 /** The settings of a vision-language model's processor that decide how many tokens an image takes. */
 @Doc("Image sizes of a vision-language model, in place of its processor's. Smaller images take fewer tokens.")
-@Later
 public record ImageRecipe(
         @Default("0")
         @Doc("Pixels to which an image's longer side is scaled before it is split into tiles (SmolVLM, Idefics3); 0"

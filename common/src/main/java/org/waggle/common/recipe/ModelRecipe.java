@@ -75,7 +75,6 @@ public sealed interface ModelRecipe extends Serializable {
             @Default("0.1") @Doc("Standard deviation of the initial weights.")
             double initStd,
 
-            @Later
             @Default("''")
             @Doc("Jinja chat template, which episodes need; its text must be in the alphabet. Empty for plain prompts.")
             String chatTemplate)
@@ -129,48 +128,42 @@ public sealed interface ModelRecipe extends Serializable {
             @Default("none") @Doc("Full fine-tuning or a LoRA adapter.")
             AdapterRecipe adapter,
 
-            @Later
             @Default("auto")
             @Doc("Input of an encoder reward model: pair (the tokenizer's text pair), joined (one text),"
                     + " completion, or auto (as it was trained, else pair). Saved with the model.")
             EncoderInput input,
 
-            @Later
             @Default("false")
             @Doc("Whether an encoder reward model truncates inputs to its context length, the longer text first."
                     + " Saved with the model.")
             boolean truncate,
 
-            @Later
             @Default("''")
             @Doc("EOS token in place of the tokenizer's, such as <|im_end|> for a base model with a ChatML template."
                     + " Generation stops at it. Saved with the model.")
             String eosToken,
 
-            @Later
             @Default("auto")
             @Doc(
                     "Quantization of the frozen linear layers: nf4 or fp4 (4 bits; training needs an adapter), none, or auto (as the"
                             + " folder is stored, or its adapter was trained).")
             Quantization quantization,
 
-            @Later
             @Default("''")
             @Doc(
                     "Padding token in place of the tokenizer's. A reward model scores the last token that is not padding. Saved with the model.")
             String padToken,
 
-            @Later @Default("''") @Doc("Text of a Jinja chat template in place of the model's. Saved with the model.")
+            @Default("''") @Doc("Text of a Jinja chat template in place of the model's. Saved with the model.")
             String chatTemplate,
 
-            @Later
             @Default("[]")
             @Doc(
                     "Parameters that are not trained, by consecutive parts of their names, such as [embed_tokens, layers.0];"
                             + " * stands for any one part. With LoRA, those of the adapter.")
             List<String> frozen,
 
-            @Later @Default("{}") @Doc("Image sizes of a vision-language model. Saved with the model.")
+            @Default("{}") @Doc("Image sizes of a vision-language model. Saved with the model.")
             ImageRecipe images)
             implements ModelRecipe {
         public Pretrained {

@@ -34,7 +34,6 @@ public record OptimizerRecipe(
         @Default("{}") @Doc("Learning rate schedule over the phase's updates.")
         ScheduleRecipe schedule,
 
-        @Later
         @Default("fresh")
         @Doc("Optimizer state at the start of the phase: fresh resets it, kept continues from the previous phase, as"
                 + " rounds does after its first phase.")

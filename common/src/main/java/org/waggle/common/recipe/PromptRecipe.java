@@ -23,7 +23,6 @@ public sealed interface PromptRecipe extends Serializable {
             @Doc("Chat template arguments (chat_template_kwargs) as JSON values, such as enable_thinking: \"false\".")
             Map<String, String> variables,
 
-            @Later("template-json")
             @Default("template")
             @Doc("How tool definitions, calls and results are rendered: by the chat template, or as message text"
                     + " for a template without tool support.")

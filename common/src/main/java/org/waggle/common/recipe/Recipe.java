@@ -41,10 +41,10 @@ public record Recipe(
         @Doc("Dataset or problem generator. Defaults to the first task set in a phase.")
         Task task,
 
-        @Later @Default("none") @Doc("Tools or a game that the policy interacts with over several turns.")
+        @Default("none") @Doc("Tools or a game that the policy interacts with over several turns.")
         Environment environment,
 
-        @Later @Default(EpisodeRecipe.DEFAULT_KEYS) @Doc("Limits on the turns and tokens of an episode.")
+        @Default(EpisodeRecipe.DEFAULT_KEYS) @Doc("Limits on the turns and tokens of an episode.")
         EpisodeRecipe episodes,
 
         @Default("{}") @Doc("Reward functions by name. Each scores every completion and forms one reward channel.")
@@ -53,9 +53,7 @@ public record Recipe(
         @Auto(Choice.EVALUATORS) @Doc("Evaluations on the held-out set by name, logged as eval/NAME/METRIC.")
         Map<String, Evaluator> evaluators,
 
-        @Later("{loss: never}")
-        @Default("{loss: datasets, before-training: auto, inherit-limits: true}")
-        @Doc("How the run evaluates, and the loss on the held-out set.")
+        @Default("{}") @Doc("How the run evaluates, and the loss on the held-out set.")
         ValidationRecipe validation,
 
         @Default("{}") @Doc("Parallelism, precision and memory settings.")
@@ -74,16 +72,15 @@ public record Recipe(
         @Default("none") @Doc("Recurring training on new data.")
         ScheduledRecipe scheduled,
 
-        @Later @Default("[]") @Doc("Experiment trackers, such as TensorBoard or MLflow.")
+        @Default("[]") @Doc("Experiment trackers, such as TensorBoard or MLflow.")
         List<Tracker> trackers,
 
-        @Later @Default("local") @Doc("Where RL phases sample: on the executors, or from vLLM servers.")
+        @Default("local") @Doc("Where RL phases sample: on the executors, or from vLLM servers.")
         RolloutsRecipe rollouts,
 
-        @Later @Default("{}") @Doc("Which warnings stop the run.")
-        WarningsRecipe warnings,
+        @Default("{}") @Doc("Which warnings stop the run.") WarningsRecipe warnings,
 
-        @Later @Default("none") @Doc("Trials that choose the learning rate or other settings.")
+        @Default("none") @Doc("Trials that choose the learning rate or other settings.")
         TuningRecipe tuning,
 
         @Default("[grpo]") @Doc("Training phases, run in order.")

@@ -38,7 +38,6 @@ public sealed interface ReferenceRecipe extends Component {
     record Periodic(
             @Doc("Synchronization interval in steps, >= 1.") int everySteps,
 
-            @Later
             @Default("1")
             @Doc(
                     "The policy's share of each trained parameter of the new reference, in (0, 1]. The rest is the old one.")

@@ -22,7 +22,6 @@ public record ScheduleRecipe(
         @Default("0") @Doc("Final learning rate as a fraction of the peak, in [0, 1]. Used by linear and cosine.")
         double finalFraction,
 
-        @Later
         @Default("0")
         @Doc("Updates after warmup in which inverse-sqrt falls by a factor of √2; 0 is the warmup length, or 10000"
                 + " without warmup.")

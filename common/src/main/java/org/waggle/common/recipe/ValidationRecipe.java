@@ -13,37 +13,27 @@ public record ValidationRecipe(
         @Doc("When to compute it: for datasets and tables, always (also for generated tasks), or never.")
         Scope loss,
 
-        @Later @Default("512") @Doc("Number of held-out examples to evaluate, from the start of the set; 0 for all.")
+        @Default("512") @Doc("Number of held-out examples to evaluate, from the start of the set; 0 for all.")
         int examples,
 
-        @Later
         @Default("0")
         @Doc(
                 "Number of a dataset's held-out examples to evaluate at the end of a phase; 0 for all. If that is more than examples, the result is logged as eval/final/loss.")
         int finalExamples,
 
-        @Later
         @Default("8")
         @Doc(
                 "Examples per batch. As in transformers, the loss is the mean of the batches' losses, weighted by their sizes.")
         int batchSize,
 
-        @Later
         @Default("examples")
         @Doc("How the other metrics are averaged: over all examples or their tokens, or over batches, as in TRL.")
         Average average,
 
-        @Later("never")
         @Default("auto")
         @Doc(
                 "Whether to evaluate before the first update. With auto, a run does so if it trains and has other evaluations.")
-        Initial beforeTraining,
-
-        @Later("false")
-        @Default("true")
-        @Doc(
-                "Whether evaluators and the trained model's transform default to the max-tokens and stop of the last phase that samples.")
-        boolean inheritLimits)
+        Initial beforeTraining)
         implements Serializable {
 
     /** When to compute a validation loss: only for datasets and tables, also for generated tasks, or never. */

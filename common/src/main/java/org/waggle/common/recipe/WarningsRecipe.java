@@ -9,10 +9,10 @@ import org.waggle.common.warning.WarningKinds;
 
 @Doc("Which warnings stop a run. Every warning is printed, and stored with the run.")
 public record WarningsRecipe(
-        @Later @Default("false") @Doc("Make warnings errors, except for those in allow.")
+        @Default("false") @Doc("Make warnings errors, except for those in allow.")
         boolean strict,
 
-        @Later @Default("[]") @Doc("Names of warnings that do not stop a strict run.")
+        @Default("[]") @Doc("Names of warnings that do not stop a strict run.")
         List<String> allow)
         implements Serializable {
 

@@ -22,9 +22,20 @@ class StateReplicasTest {
             {seed: 1}                       | {seed: 1, warnings: {allow: [a, b]}}    | true
             {rewards: {warnings: a}}        | {rewards: {warnings: b}}                | false
             """)
-    void onlyTheReplicasAndTheWarningsAreIgnored(String first, String second, boolean equal) {
-        assertThat(InertKeys.equalOtherwise(given(first).text(), given(second).text()))
+    void theReplicasAndTheWarningsAreIgnored(String first, String second, boolean equal) {
+        assertThat(AttemptKeys.equalOtherwise(given(first).text(), given(second).text()))
                 .isEqualTo(equal);
+    }
+
+    @Test
+    void onlyTheReplicasAndTheWarningsAreInert() {
+        TestRecipes sound = TestRecipes.sound();
+
+        assertThat(InertKeys.equalOtherwise(
+                        sound.read(), sound.read("engine.state-replicas=1", "warnings.strict=true")))
+                .isTrue();
+        assertThat(InertKeys.equalOtherwise(sound.read(), sound.read("engine.slots=12")))
+                .isFalse();
     }
 
     @Test
@@ -46,8 +57,6 @@ class StateReplicasTest {
     void anotherAttemptMayAlsoChangeMemorySettingsAndCheckpoints(String first, String second, boolean equal) {
         assertThat(AttemptKeys.equalOtherwise(given(first).text(), given(second).text()))
                 .isEqualTo(equal);
-        assertThat(InertKeys.equalOtherwise(given(first).text(), given(second).text()))
-                .isFalse();
     }
 
     @Test

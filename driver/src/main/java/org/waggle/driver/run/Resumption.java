@@ -6,6 +6,7 @@ import java.util.stream.Stream;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.checkpoint.CheckpointStore;
 import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.checkpoint.StoredRun;
 import org.waggle.common.data.Records;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PhaseRecipe;
@@ -54,7 +55,7 @@ public final class Resumption {
         String yaml = folder.readRecipe(storage);
         stored = reader.read(source, yaml, List.of());
         corrections = new CodeOverrides(
-                RecipeReader.parsed(source, yaml),
+                RecipeReader.parsed(source, new StoredRun(storage, folder).text(components)),
                 CodeUse.in(stored),
                 new StoredPaths(storage, folder),
                 overrides.stream().filter(RecipeReader::isCorrection).toList());
@@ -78,6 +79,7 @@ public final class Resumption {
      * @throws RunException if the length does not fit, or corrected code fails the checks of a new run
      */
     public void store(JavaSparkContext spark, RunConsole console) {
+        new StoredRun(storage, folder).migrate(components, console);
         boolean hasNewLength = new LengthChange(storage, folder).isChanged(stored, resumed);
         Recipe tracked = Records.with(corrected, "trackers", resumed.trackers());
         Recipe lasting = hasNewLength ? Records.with(tracked, "phases", resumed.phases()) : tracked;

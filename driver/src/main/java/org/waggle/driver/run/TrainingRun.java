@@ -14,6 +14,7 @@ import org.waggle.common.checkpoint.CheckpointStore;
 import org.waggle.common.checkpoint.Lease;
 import org.waggle.common.checkpoint.Manifest;
 import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.checkpoint.StoredRun;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Recipe;
@@ -60,6 +61,7 @@ import org.waggle.driver.train.loop.Learner;
 import org.waggle.driver.train.loop.Phases;
 import org.waggle.driver.train.loop.TrainingLoop;
 import org.waggle.driver.train.phase.AdapterDropout;
+import org.waggle.driver.train.phase.PhasePlugin;
 import org.waggle.driver.train.phase.PhaseTasks;
 import org.waggle.driver.train.plan.Lengths;
 import org.waggle.driver.train.plan.Schedule;
@@ -141,6 +143,7 @@ public final class TrainingRun {
 
     private Finished runToEnd(Lease lease) {
         Instant start = Instant.now();
+        new StoredRun(storage, folder).migrate(PhasePlugin.components(), console);
         LatestMetrics.ofThisProcess().clear();
         CheckpointStore store = new CheckpointStore(storage, folder.checkpoints());
         ResumeHint resume = ResumeHint.of(folder, spark);

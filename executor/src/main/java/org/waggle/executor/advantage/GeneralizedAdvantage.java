@@ -8,7 +8,6 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.data.Moments;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.failure.Check;
-import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.AdvantageEstimator;
 import org.waggle.common.spi.Batch;
 import org.waggle.common.spi.StepContext;
@@ -51,18 +50,14 @@ public record GeneralizedAdvantage(
         @Default("true") @Doc("Whether to normalize advantages to mean 0 and standard deviation 1 over the batch.")
         boolean whitened,
 
-        @Later
-        @Default("0")
-        @Doc("Coefficient of the KL penalty in each token's reward, >= 0, in reward units per nat.")
+        @Default("0") @Doc("Coefficient of the KL penalty in each token's reward, >= 0, in reward units per nat.")
         double klCoefficient,
 
-        @Later
         @Default("\"\"")
         @Doc("Reward channel of type model whose scores of partial completions initialize the critic; empty for"
                 + " none. Its model must share the policy's tokenizer.")
         String initialCritic,
 
-        @Later("false")
         @Default("true")
         @Doc("Whether to centre the returns on each turn's batch mean and scale them to standard deviation 1, so that"
                 + " training does not depend on the scale of the rewards.")

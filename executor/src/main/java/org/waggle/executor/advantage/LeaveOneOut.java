@@ -6,7 +6,6 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.failure.Check;
-import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.SequenceAdvantage;
 import org.waggle.executor.gradient.ReferenceLogRatios;
 
@@ -20,9 +19,8 @@ import org.waggle.executor.gradient.ReferenceLogRatios;
  */
 @Doc("Reward minus the mean reward of the group's other completions (RLOO).")
 public record LeaveOneOut(
-        @Later @Default("0") @Doc("Coefficient of the KL penalty in each completion's reward, >= 0.")
-        double klCoefficient)
-        implements SequenceAdvantage {
+        @Default("0") @Doc("Coefficient of the KL penalty in each completion's reward, >= 0.")
+        double klCoefficient) implements SequenceAdvantage {
     public LeaveOneOut {
         Check.nonNegative("kl-coefficient", klCoefficient);
     }

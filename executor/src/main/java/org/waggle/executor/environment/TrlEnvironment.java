@@ -8,8 +8,6 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 import org.waggle.common.recipe.Conflict;
-import org.waggle.common.recipe.FormerDefault;
-import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.Resource;
 import org.waggle.common.storage.Json;
 import org.waggle.executor.python.PythonCode;
@@ -34,17 +32,14 @@ public record TrlEnvironment(
         @Default("0") @Doc("Turns whose tool calls are run, fewer than episodes.max-turns; 0 runs those of every turn.")
         int maxToolCallingIterations,
 
-        @Later
         @Default("in-order")
         @Doc("When a turn's async calls run: in the order written, or last and together as in TRL.")
         AsyncCalls asyncCalls,
 
         @Default("false")
-        @FormerDefault(value = "true", until = "workers")
         @Doc("Run each episode's calls on a thread of its own, for thread-safe code; otherwise on a main thread.")
         boolean threads,
 
-        @Later("1")
         @Default("0")
         @Doc("Maximum Python processes per executor; 0 is up to 64 as memory allows, or 1 with threads or async code.")
         int workers,

@@ -19,8 +19,8 @@ record SavedLimits(Storage storage, Path folder) {
         }
         return new ModelFolder(storage, folder)
                 .run()
-                .map(run -> run.publicRecipe(storage))
-                .flatMap(recipe -> CompletionLimits.ofRun(Storage.shown(recipe), text(recipe), folder.getName()));
+                .flatMap(run -> CompletionLimits.ofRun(
+                        Storage.shown(run.recipe()), run.readPublicRecipe(storage), folder.getName()));
     }
 
     private Path file() {

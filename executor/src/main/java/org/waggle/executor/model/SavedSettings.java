@@ -93,11 +93,8 @@ public record SavedSettings(Storage storage, Path folder) {
     private Optional<PromptRecipe> promptsOfRun() {
         return new ModelFolder(storage, folder)
                 .run()
-                .map(run -> run.publicRecipe(storage))
-                .flatMap(recipe -> StoredPrompts.ofRun(
-                        Storage.shown(recipe),
-                        new String(storage.read(recipe), StandardCharsets.UTF_8),
-                        folder.getName()));
+                .flatMap(run -> StoredPrompts.ofRun(
+                        Storage.shown(run.recipe()), run.readPublicRecipe(storage), folder.getName()));
     }
 
     private static PromptRecipe implied(ModelSpec spec) {
@@ -123,11 +120,11 @@ public record SavedSettings(Storage storage, Path folder) {
      * unknown.
      */
     public Map<String, String> columns() {
-        return Optional.of(new Path(folder, COLUMNS_FILE))
-                .filter(storage::exists)
-                .or(() -> new ModelFolder(storage, folder).run().map(run -> run.publicRecipe(storage)))
-                .map(file -> StoredPrompts.columns(
-                        Storage.shown(file), new String(storage.read(file), StandardCharsets.UTF_8)))
+        return text(COLUMNS_FILE)
+                .map(yaml -> StoredPrompts.columns(shown(COLUMNS_FILE), yaml))
+                .or(() -> new ModelFolder(storage, folder)
+                        .run()
+                        .map(run -> StoredPrompts.columns(Storage.shown(run.recipe()), run.readPublicRecipe(storage))))
                 .orElse(Map.of());
     }
 

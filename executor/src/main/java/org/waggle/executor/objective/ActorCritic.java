@@ -10,7 +10,6 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.data.TrainingItem;
 import org.waggle.common.data.WeightedSums;
 import org.waggle.common.failure.Check;
-import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.ItemLoss;
 import org.waggle.common.spi.ItemLoss.Derivatives;
 import org.waggle.common.spi.Objective;
@@ -41,12 +40,10 @@ public record ActorCritic(
         @Default("token-mean") @Doc("Value loss aggregation: token-mean, sequence-mean or fixed-length-mean.")
         Aggregation aggregation,
 
-        @Later("false")
         @Default("true")
         @Doc("Whether the value head has a bias. With raw returns, a new bias starts at the first batch's mean reward.")
         boolean valueBias,
 
-        @Later("0")
         @Auto(Choice.VALUE_LEARNING_RATE)
         @Doc("Peak learning rate of the value head, which follows the optimizer's schedule; 0 for the policy's rate.")
         double valueLearningRate)

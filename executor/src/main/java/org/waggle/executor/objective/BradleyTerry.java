@@ -8,7 +8,6 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.data.TrainingItem;
 import org.waggle.common.data.WeightedSums;
 import org.waggle.common.failure.Check;
-import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.ItemLoss;
 import org.waggle.common.spi.ItemLoss.Derivatives;
 import org.waggle.common.spi.Objective;
@@ -34,7 +33,7 @@ public record BradleyTerry(
                 + " to estimate uncertainty, use separate models in an ensemble reward.")
         int heads,
 
-        @Later @Default("0") @Doc("Weight of (chosen score + rejected score)², which centers the scores on 0, >= 0.")
+        @Default("0") @Doc("Weight of (chosen score + rejected score)², which centers the scores on 0, >= 0.")
         double centerCoefficient)
         implements Objective {
     private static final int MAX_HEADS = 64;

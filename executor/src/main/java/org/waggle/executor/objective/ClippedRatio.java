@@ -4,7 +4,6 @@ import org.waggle.common.data.Auto;
 import org.waggle.common.data.Choice;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
-import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.TokenArrays;
 
 /**
@@ -37,8 +36,7 @@ public record ClippedRatio(
                 + " judge, else 0.")
         double klCoefficient,
 
-        @Later @Default("false") @Doc(KlPenalty.BIAS_CORRECTION)
-        boolean klBiasCorrection,
+        @Default("false") @Doc(KlPenalty.BIAS_CORRECTION) boolean klBiasCorrection,
 
         KlEstimator klEstimator)
         implements TokenObjective, AdvantageWeighted, KlPenalized {

@@ -3,7 +3,6 @@ package org.waggle.executor.objective;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.WeightedSums;
-import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.TokenArrays;
 import org.waggle.executor.objective.TokenObjective.TokenLoss;
 
@@ -34,10 +33,8 @@ public record ClippedSequenceRatio(
         @Default("0") @Doc("KL coefficient (beta), >= 0; 0 needs no reference model.")
         double klCoefficient,
 
-        @Later @Default("false") @Doc(KlPenalty.BIAS_CORRECTION)
-        boolean klBiasCorrection,
+        @Default("false") @Doc(KlPenalty.BIAS_CORRECTION) boolean klBiasCorrection,
 
-        @Later
         @Default("true")
         @Doc("Whether the ratio is the geometric mean of the tokens' ratios (GSPO) rather than their product (RLOO).")
         boolean lengthNormalized,

@@ -3,7 +3,6 @@ package org.waggle.executor.objective;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
-import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.TokenArrays;
 
 /**
@@ -28,8 +27,7 @@ public record ClippedWeight(
         @Default("0") @Doc("KL coefficient (beta), >= 0; 0 needs no reference model.")
         double klCoefficient,
 
-        @Later @Default("false") @Doc(KlPenalty.BIAS_CORRECTION)
-        boolean klBiasCorrection,
+        @Default("false") @Doc(KlPenalty.BIAS_CORRECTION) boolean klBiasCorrection,
 
         KlEstimator klEstimator)
         implements TokenObjective, AdvantageWeighted, KlPenalized {

@@ -3,7 +3,6 @@ package org.waggle.executor.objective;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
-import org.waggle.common.recipe.Later;
 
 /**
  * The logistic loss on the margin between a pair's policy-to-reference log-ratios. With the probability p that the
@@ -23,12 +22,10 @@ public record Dpo(
         @Doc("DPO beta, > 0. Higher values keep the policy closer to the reference model; the paper uses 0.1.")
         double beta,
 
-        @Later
         @Default("false")
         @Doc("Whether to average log-ratios over tokens instead of summing them, which reduces length bias.")
         boolean lengthNormalized,
 
-        @Later
         @Default("0")
         @Doc("Weight of the chosen completion's mean negative log-likelihood, >= 0. Keeps its likelihood from falling.")
         double nllCoefficient)

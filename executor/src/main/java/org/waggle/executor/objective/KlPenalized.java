@@ -2,7 +2,6 @@ package org.waggle.executor.objective;
 
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
-import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.Objective;
 
 /** An objective with an optional {@link KlPenalty}, which is all that it needs a reference policy for. */
@@ -11,7 +10,6 @@ interface KlPenalized extends Objective {
 
     boolean klBiasCorrection();
 
-    @Later
     @Default("k3")
     @Doc(
             "Estimator of the KL penalty, with d = logp - reference logp: k3 is exp(-d) + d - 1 (GRPO), and k2 is d^2 / 2.")

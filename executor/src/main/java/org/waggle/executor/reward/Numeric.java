@@ -12,7 +12,6 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.message.Term;
-import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.CompletionVerifier;
 import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 
@@ -42,8 +41,7 @@ public record Numeric(
         @Doc("Answer extraction: whole requires the completion to be a single number; last uses its last number.")
         Reading reading,
 
-        @Later("score") @Default("zero") @Doc(UnfinishedReasoning.DOC)
-        UnfinishedReasoning unfinishedReasoning)
+        @Default("zero") @Doc(UnfinishedReasoning.DOC) UnfinishedReasoning unfinishedReasoning)
         implements CompletionVerifier {
     /** How the number is extracted from a completion. */
     public enum Reading {

@@ -8,7 +8,6 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.data.GroupSummary;
 import org.waggle.common.data.Pick;
 import org.waggle.common.failure.Check;
-import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.GroupSelector;
 
 /** Every completion whose reward is greater than a threshold. Paper: the filter of ReST (arXiv:2308.08998). */
@@ -17,7 +16,6 @@ public record AboveThreshold(
         @Default("0") @Doc("Exclusive lower bound on the reward.")
         double threshold,
 
-        @Later
         @Default("false")
         @Auto(Choice.RELATIVE_THRESHOLD)
         @Doc(

@@ -10,7 +10,6 @@ import org.waggle.common.data.GroupSummary;
 import org.waggle.common.data.Pick;
 import org.waggle.common.data.SampleSummary;
 import org.waggle.common.failure.Check;
-import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.GroupSelector;
 
 /**
@@ -22,7 +21,7 @@ public record BestOfGroup(
         @Auto(Choice.MIN_REWARD) @Doc("Minimum reward. Groups whose best completion scores less are skipped.")
         double minReward,
 
-        @Later @Default("false") @Doc("Whether to ignore blank completions, and skip a group that has no others.")
+        @Default("false") @Doc("Whether to ignore blank completions, and skip a group that has no others.")
         boolean skipBlank)
         implements GroupSelector {
     private static final Comparator<SampleSummary> BEST =

@@ -4,7 +4,6 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Split;
 import org.waggle.common.failure.Check;
-import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.Component;
 
 /** How the rows of a dataset become tokens and loss masks. */
@@ -50,7 +49,6 @@ public sealed interface Preprocessing extends Component {
             @Default("0") @Doc("Keeps only the last tokens of a pair's prompt, before max-tokens applies; 0 keeps all.")
             int maxPromptTokens,
 
-            @Later
             @Default("0")
             @Doc("Keeps only the first tokens of a pair's completions, before max-tokens applies; 0 keeps all.")
             int maxCompletionTokens)

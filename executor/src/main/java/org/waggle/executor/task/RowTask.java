@@ -21,7 +21,6 @@ import org.waggle.common.data.Split;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.AutoMap;
-import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.Task;
 import org.waggle.executor.tokenizer.Truncation;
 
@@ -176,14 +175,12 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
     }
 
     /** Returns how examples that are too long are truncated. */
-    @Later
     @Default("none")
     @Doc(
             "Truncates long examples, instead of applying too-long: keep-start or keep-end. A prompt that is sampled from is truncated only by keep-end.")
     Truncation truncate();
 
     /** Returns how rows are tokenized. */
-    @Later
     @Default("standard")
     @Doc("How rows become tokens and loss masks: by Waggle's rules, or by TRL's.")
     default Preprocessing preprocessing() {
@@ -207,7 +204,6 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
     BadRowAction invalid();
 
     /** Returns the rule for dropping training problems that leak held-out prompts. */
-    @Later
     @Default("none")
     @Doc("Decontamination: drops training examples that overlap the held-out set.")
     default Decontamination decontaminate() {

@@ -8,8 +8,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.resolve.BegunRun;
 import org.waggle.common.recipe.resolve.CompletionLimits;
-import org.waggle.common.recipe.resolve.FormerDefaults;
 import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.recipe.yaml.RecipeWriter;
 import org.waggle.driver.recipe.ShippedRecipe;
@@ -26,7 +26,6 @@ class InheritedLimitsTest {
               - {type: sft}
             """;
     private static final List<String> STOP = List.of("\nQuestion:", "7");
-    private static final String FORMER = "validation.inherit-limits=false";
     private static final RecipeReader READER =
             new RecipeReader(ShippedRecipe.REGISTRY, new ShippedRecipe("arithmetic-grpo.yaml"));
     private static final RecipeWriter WRITER = new RecipeWriter(ShippedRecipe.REGISTRY);
@@ -54,12 +53,6 @@ class InheritedLimitsTest {
     }
 
     @Test
-    void aKeyGivesTheFormerDefaults() {
-        assertLimits(512, List.of(), FORMER);
-        assertThat(ofRun(WRITER.write(read(FORMER)))).isEmpty();
-    }
-
-    @Test
     void anInvalidLengthIsReportedAtThePhase() {
         assertThatThrownBy(() -> read("phases.grpo.sampler.settings.max-tokens=0"))
                 .hasMessageContaining("must be >= 1")
@@ -76,12 +69,13 @@ class InheritedLimitsTest {
 
     @Test
     void aRunOfAnEarlierReleaseResumesWithItsOwnEvaluators() {
-        String yaml = WRITER.write(read(FORMER)).replaceAll("  (before-training|inherit-limits): .*\n", "");
-        Recipe stored = new RecipeReader(ShippedRecipe.REGISTRY).read("stored", yaml, List.of());
+        Recipe stored = read("evaluators.held-out={max-tokens: 512, stop: []}");
+        BegunRun run = new BegunRun("stored", WRITER.write(stored), Optional.empty(), false, note -> {});
+        RecipeReader reader = new RecipeReader(ShippedRecipe.REGISTRY, new ShippedRecipe("arithmetic-grpo.yaml"))
+                .continuing(Optional.of(run));
 
-        assertThat(ofRun(yaml)).isEmpty();
-        assertThat(FormerDefaults.resuming(read(), stored, yaml, hint -> {})).isEqualTo(stored);
-        assertThat(FormerDefaults.resuming(read("evaluators.held-out.problems=7"), stored, yaml, hint -> {}))
+        assertThat(reader.read("my.yaml", RECIPE, List.of())).isEqualTo(stored);
+        assertThat(reader.read("my.yaml", RECIPE, List.of("evaluators.held-out.problems=7")))
                 .isNotEqualTo(stored);
     }
 

@@ -18,7 +18,6 @@ import org.waggle.common.data.Group;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Remark;
 import org.waggle.common.data.Scores;
-import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.ColumnReader;
 import org.waggle.common.spi.NativeDependency;
 import org.waggle.common.spi.StepContext;
@@ -48,13 +47,12 @@ public record CodeReward(
 
         @Default("zero") @Doc(UnfinishedReasoning.DOC) UnfinishedReasoning unfinishedReasoning,
 
-        @Later("strict")
         @Default("benchmark")
         @Doc(
                 "benchmark grades as published graders do: it supplies the usual imports, allows deep recursion and an installed numpy and pytest, compares numbers by value, and runs a row's checker and plus_input. strict does none of that.")
         Grading grading,
 
-        @Later @Default("false") @Doc("Whether printed output may differ in letter case, as Yes does from YES.")
+        @Default("false") @Doc("Whether printed output may differ in letter case, as Yes does from YES.")
         boolean ignoreCase)
         implements Verifier, ColumnReader {
     /** What a program gets for passing some of the tests. */

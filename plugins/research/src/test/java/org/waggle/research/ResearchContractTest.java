@@ -85,7 +85,7 @@ class ResearchContractTest extends PluginContract {
                     "{direction}: {prompt}"),
             new SingleAnswer(UnfinishedReasoning.ZERO),
             new OfReference(new ExactMatch(false, UnfinishedReasoning.ZERO, false), "answer"),
-            new DirectionalSum(false),
+            new DirectionalSum(),
             new CosineLength(0.2, -2, SUM),
             new Par(Examples.CHANNEL, List.of("other"), 1, SUM),
             new AdaptiveSampling(2, 2, 8, 4, 0.7),

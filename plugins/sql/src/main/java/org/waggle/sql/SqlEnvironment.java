@@ -7,7 +7,6 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.Check;
-import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Episode;
 import org.waggle.common.spi.NativeDependency;
@@ -23,11 +22,11 @@ public record SqlEnvironment(
         @Default("[]") @Resource(value = Resource.Kind.TABLE, unless = "url") @Doc(DatabaseKeys.TABLES)
         List<String> tables,
 
-        @Later @Default("[]") @Resource(Resource.Kind.TABLE) @Doc(DatabaseKeys.DATABASES)
+        @Default("[]") @Resource(Resource.Kind.TABLE) @Doc(DatabaseKeys.DATABASES)
         List<String> databases,
 
         @Default("''") @Doc(DatabaseKeys.URL) String url,
-        @Later @Default("duckdb") @Doc(DatabaseKeys.ENGINE) Engine engine,
+        @Default("duckdb") @Doc(DatabaseKeys.ENGINE) Engine engine,
 
         @Default("Answer with one SQL query.") @Doc("Text that precedes the table schemas in the system message.")
         String instruction,

@@ -9,9 +9,6 @@ import org.waggle.common.data.Scores;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Components;
-import org.waggle.common.recipe.FormerDefault;
-import org.waggle.common.recipe.Later;
-import org.waggle.common.recipe.resolve.FormerDefaults;
 import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.NativeDependency;
 import org.waggle.common.spi.Resource;
@@ -31,23 +28,22 @@ public record SqlResult(
         @Default("[]") @Resource(value = Resource.Kind.TABLE, unless = "url") @Doc(DatabaseKeys.TABLES)
         List<String> tables,
 
-        @Later @Default("[]") @Resource(Resource.Kind.TABLE) @Doc(DatabaseKeys.DATABASES)
+        @Default("[]") @Resource(Resource.Kind.TABLE) @Doc(DatabaseKeys.DATABASES)
         List<String> databases,
 
         @Default("''") @Doc(DatabaseKeys.URL) String url,
-        @Later @Default("duckdb") @Doc(DatabaseKeys.ENGINE) Engine engine,
+        @Default("duckdb") @Doc(DatabaseKeys.ENGINE) Engine engine,
 
         @Default("1e-12")
-        @FormerDefault("1e-6")
         @Doc("Tolerance for floating-point values: relative, or absolute below 1. Integers and decimals match exactly.")
         double tolerance,
 
-        @Later @Default("false") @Doc("Whether the columns may come in any order, as in Spider's evaluator.")
+        @Default("false") @Doc("Whether the columns may come in any order, as in Spider's evaluator.")
         boolean anyColumnOrder,
 
         @Default("{}") @Doc(DatabaseKeys.LIMITS) SqlLimits limits,
 
-        @Later("score") @Default("zero") @Doc(UnfinishedReasoning.DOC)
+        @Default("zero") @Doc(UnfinishedReasoning.DOC)
         UnfinishedReasoning unfinishedReasoning)
         implements Verifier, TableReader {
     public SqlResult {
@@ -56,7 +52,7 @@ public record SqlResult(
         DatabaseKeys keys = new DatabaseKeys(tables, databases, url, engine, limits);
         Check.that(tolerance >= 0 && tolerance < 1, "tolerance", tolerance, "must be in [0, 1)");
         Check.that(
-                !keys.areEmpty() || FormerDefaults.areAllDefaults(limits),
+                !keys.areEmpty() || limits.equals(SqlLimits.DEFAULT),
                 "limits",
                 "set without tables, databases or url",
                 "must be set in the environment, whose database is used");

@@ -7,7 +7,6 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.recipe.Later;
 import org.waggle.common.recipe.Purpose;
 import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.spi.ComponentRegistry;
@@ -22,7 +21,7 @@ public record Paper(
         @Doc("Methods and components that implement it. The first is its main name.")
         List<String> names,
 
-        @Later @Default("[]") @Doc("The components among its names that are experimental. A method has its own status.")
+        @Default("[]") @Doc("The components among its names that are experimental. A method has its own status.")
         List<String> experimental,
 
         @Doc("What it does, in one sentence.") String summary,
@@ -35,7 +34,7 @@ public record Paper(
         @Doc("What the measurement shows, without figures, or why there is none.")
         String outcome,
 
-        @Later @Default("\"\"") @Doc("Page with the figures, from the repository's root; empty if it is not measured.")
+        @Default("\"\"") @Doc("Page with the figures, from the repository's root; empty if it is not measured.")
         String results) {
 
     public Paper {

@@ -2,15 +2,14 @@ package org.waggle.common.recipe.resolve;
 
 import java.util.List;
 import java.util.stream.Stream;
-import org.waggle.common.recipe.InertKeys;
 import org.waggle.common.recipe.RawRecipe;
 import org.waggle.common.recipe.yaml.YamlNode;
 import org.waggle.common.recipe.yaml.YamlPath;
 import org.waggle.common.recipe.yaml.YamlText;
 
 /**
- * The keys that each attempt at a run may set anew, whether it names the run or repeats its recipe: the
- * {@link InertKeys}, checkpoint retention, and the memory settings, which change at most the rounding.
+ * The keys that each attempt at a run may set anew, whether it names the run or repeats its recipe: {@code warnings},
+ * checkpoint retention, and the memory settings, which change at most the rounding.
  */
 public final class AttemptKeys {
     /** Their {@code auto} was resolved at the run's first start, and a stored recipe does not accept it. */
@@ -39,9 +38,28 @@ public final class AttemptKeys {
         return PATHS.contains(path) || path.matches("warnings(\\.strict|\\.allow)?");
     }
 
-    /** Returns whether two recipes, formatted as {@link InertKeys} requires, are equal apart from these keys. */
+    /** Returns whether two recipes in YAML are equal apart from these keys. */
     public static boolean equalOtherwise(String first, String second) {
-        return InertKeys.without(first, PATHS).equals(InertKeys.without(second, PATHS));
+        return without(first).equals(without(second));
+    }
+
+    /** Comments are compared too, since a {@link RawRecipe} may end in one. */
+    private static String without(String yaml) {
+        YamlNode root = RecipeReader.parsed("recipe", yaml);
+        if (root instanceof YamlNode.Mapping sections) {
+            sections.values().remove("warnings");
+            for (String path : PATHS) {
+                String[] steps = path.split("\\.", 2);
+                if (sections.values().get(steps[0]) instanceof YamlNode.Mapping section) {
+                    section.values().remove(steps[1]);
+                    if (section.values().isEmpty()) {
+                        sections.values().remove(steps[0]);
+                    }
+                }
+            }
+        }
+        return YamlText.sorted(root)
+                + yaml.lines().filter(line -> line.startsWith("#")).toList();
     }
 
     /**
@@ -59,7 +77,7 @@ public final class AttemptKeys {
         return Stream.concat(keys, Stream.of("warnings=" + warnings)).toList();
     }
 
-    private static boolean isAuto(String path, YamlNode value) {
+    static boolean isAuto(String path, YamlNode value) {
         return value instanceof YamlNode.Scalar scalar
                 && (path.equals(KV_CACHE)
                         ? scalar.text().equals("0")

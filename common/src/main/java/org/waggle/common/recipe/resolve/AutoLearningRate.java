@@ -40,8 +40,8 @@ record AutoLearningRate(Optional<String> argument, Optional<Checkpoint> model, b
         return new BigDecimal(Math.min(HIGHEST, rate), new MathContext(2)).stripTrailingZeros();
     }
 
-    /** Returns the rate without regard to the width, which is what releases up to 0.2.0 gave every model. */
-    BigDecimal unscaled() {
+    /** Returns the rate without regard to the width. */
+    private BigDecimal unscaled() {
         return adapted(argument.map(given -> given.split(AT, -1)[0]).orElseGet(this::bySize));
     }
 

@@ -213,11 +213,7 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
 
     /** Returns the path of the phase that contains a key, such as {@code phases[0]}. */
     static String phase(Undecided key) {
-        return phase(key.path());
-    }
-
-    private static String phase(String path) {
-        return path.substring(0, path.indexOf(']') + 1);
+        return key.path().substring(0, key.path().indexOf(']') + 1);
     }
 
     /** Returns the recipe path of a phase's model, resolving a copy to its original. */
@@ -266,17 +262,8 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
     /** Returns whether the value at a path was resolved from {@code auto}. */
     boolean wasDecided(String path) {
         return node(path)
-                .filter(value -> value.place().equals(Term.AUTO_OF.of(path)))
+                .filter(value -> value.origin() == YamlNode.Origin.AUTO)
                 .isPresent();
-    }
-
-    /** Returns the value that the run or series being continued has at a path, in the phase of the same name. */
-    Optional<YamlNode> begun(String path) {
-        String phase = phase(path);
-        String named = at(phase + ".name")
-                .map(name -> "phases." + name + path.substring(phase.length()))
-                .orElse(path);
-        return context.begun().flatMap(stored -> YamlPath.at(stored, named));
     }
 
     Optional<YamlNode> node(String path) {

@@ -32,7 +32,7 @@ public record CompletionLimits(int maxTokens, List<String> stop, boolean ofEpiso
     }
 
     /**
-     * Returns the limits of a model that a run trained; empty if the run passes none on.
+     * Returns the limits of a model that a run trained; empty if it never sampled.
      *
      * @param yaml the run's resolved recipe
      * @param model the name of a model or of a node
@@ -51,11 +51,6 @@ public record CompletionLimits(int maxTokens, List<String> stop, boolean ofEpiso
      * first, because evaluators use that task.
      */
     static Optional<CompletionLimits> of(YamlNode recipe) {
-        if (YamlPath.at(recipe, "validation.inherit-limits")
-                .filter(value -> (Boolean) ScalarReader.read(boolean.class, value, "validation.inherit-limits"))
-                .isEmpty()) {
-            return Optional.empty();
-        }
         List<YamlNode> sampling = phases(recipe).stream()
                 .filter(phase -> YamlPath.text(phase, "model").equals(trainedLast(recipe)))
                 .filter(phase -> settings(phase).isPresent())

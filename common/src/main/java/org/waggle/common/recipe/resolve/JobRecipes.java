@@ -3,6 +3,7 @@ package org.waggle.common.recipe.resolve;
 import java.util.List;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.JobRecipe;
+import org.waggle.common.recipe.migration.RecipeMigration;
 import org.waggle.common.recipe.yaml.RecipeSchema;
 import org.waggle.common.recipe.yaml.RecipeWriter;
 import org.waggle.common.recipe.yaml.RecordReader;
@@ -46,6 +47,9 @@ public final class JobRecipes {
      */
     public JobRecipe read(String source, String yamlText, List<String> overrides) {
         YamlNode.Mapping root = (YamlNode.Mapping) RecipeReader.parsed(source, yamlText);
+        if (RecipeMigration.isStored(root)) {
+            new RecipeMigration(schema).recipe(source, root);
+        }
         root.values().putIfAbsent("name", new YamlNode.Scalar(ShortForms.nameOf(source), true, root.place()));
         overrides.forEach(override -> SetOption.parse(override).applyTo(root, true));
         return read(new DefaultKeys(schema).filled(JobRecipe.class, root, ""));
@@ -53,15 +57,15 @@ public final class JobRecipes {
 
     /** Reads a run's resolved recipe, to which today's defaults do not apply. */
     public JobRecipe stored(String source, String yamlText) {
-        return read(RecipeReader.parsed(source, yamlText));
+        return read(new RecipeMigration(schema).recipe(source, RecipeReader.parsed(source, yamlText)));
     }
 
     private JobRecipe read(YamlNode root) {
         return (JobRecipe) new RecordReader(schema).read(JobRecipe.class, root, "");
     }
 
-    /** Returns the recipe as YAML, with all its keys. */
+    /** Returns the recipe as a run stores it: its format, and every key. */
     public String write(JobRecipe recipe) {
-        return YamlText.of(writer.value(JobRecipe.class, recipe));
+        return RecipeWriter.FORMAT_LINE + YamlText.of(writer.value(JobRecipe.class, recipe));
     }
 }

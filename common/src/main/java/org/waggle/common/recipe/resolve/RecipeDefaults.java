@@ -12,7 +12,6 @@ import org.waggle.common.data.Precision;
 import org.waggle.common.data.Records;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.message.Term;
 import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.resolve.DefaultKeys.Undecided;
@@ -68,13 +67,10 @@ record RecipeDefaults(RecipeSchema schema, RecordReader records, ResolutionConte
     private void followGpusInPrecision(YamlNode.Mapping recipe) {
         if (recipe.values().get("engine") instanceof YamlNode.Mapping engine
                 && engine.values().get("precision") instanceof YamlNode.Scalar value
-                && Term.DEFAULT_OF.isIn(value.place())) {
-            Optional<Precision> narrowest = context.gpuPrecision();
-            narrowest.ifPresent(any -> context.followsCluster(PRECISION));
-            if (narrowest.equals(Optional.of(Precision.FLOAT32))) {
-                engine.values().put("precision", new YamlNode.Scalar("float32", false, value.place()));
-                context.decided(PRECISION, "float32", "the GPUs cannot multiply bfloat16");
-            }
+                && value.origin() == YamlNode.Origin.DEFAULT
+                && context.gpuPrecision().equals(Optional.of(Precision.FLOAT32))) {
+            engine.values().put("precision", new YamlNode.Scalar("float32", false, value.place()));
+            context.decided(PRECISION, "float32", "the GPUs cannot multiply bfloat16");
         }
     }
 
@@ -95,12 +91,10 @@ record RecipeDefaults(RecipeSchema schema, RecordReader records, ResolutionConte
     private void follow(YamlNode.Mapping recipe, String key, boolean differs) {
         if (recipe.values().get("engine") instanceof YamlNode.Mapping engine
                 && engine.values().get(key) instanceof YamlNode.Scalar value
-                && Term.DEFAULT_OF.isIn(value.place())) {
-            context.followsCluster("engine." + key);
-            if (differs) {
-                engine.values().put(key, new YamlNode.Scalar("auto", false, value.place()));
-                complete(EngineRecipe.class, engine, "engine", recipe);
-            }
+                && value.origin() == YamlNode.Origin.DEFAULT
+                && differs) {
+            engine.values().put(key, new YamlNode.Scalar("auto", false, value.place()));
+            complete(EngineRecipe.class, engine, "engine", recipe);
         }
     }
 
@@ -112,9 +106,6 @@ record RecipeDefaults(RecipeSchema schema, RecordReader records, ResolutionConte
         Map<Choice, String> open = new EnumMap<>(FITTED);
         open.values().removeIf(key -> !choices.wasDecided("engine." + key));
         boolean choosesCache = open.containsKey(Choice.SLOTS) && recipe.engine().kvCacheMib() == 0;
-        if (choosesCache) {
-            context.followsCluster(KV_CACHE);
-        }
         if (open.isEmpty() || !context.cluster().hasGpus()) {
             return pinned;
         }
@@ -165,7 +156,7 @@ record RecipeDefaults(RecipeSchema schema, RecordReader records, ResolutionConte
         }
     }
 
-    private static String shown(YamlNode value) {
+    static String shown(YamlNode value) {
         if (value instanceof YamlNode.Mapping mapping) {
             return mapping.values().entrySet().stream()
                     .map(entry -> entry.getKey() + ": " + shown(entry.getValue()))

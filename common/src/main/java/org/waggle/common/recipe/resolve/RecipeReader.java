@@ -20,6 +20,7 @@ import org.waggle.common.recipe.RawRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.RewardRecipe;
 import org.waggle.common.recipe.TaskRecipe;
+import org.waggle.common.recipe.migration.RecipeMigration;
 import org.waggle.common.recipe.yaml.RecipeSchema;
 import org.waggle.common.recipe.yaml.RecordReader;
 import org.waggle.common.recipe.yaml.ScalarReader;
@@ -43,6 +44,7 @@ public final class RecipeReader {
     private final RecipeSchema schema;
     private final RecordReader records;
     private final @Nullable RecipeDefaults defaults;
+    private Optional<BegunRun> begun = Optional.empty();
 
     /** Creates a reader for resolved recipes, as stored by runs. */
     public RecipeReader(ComponentRegistry registry) {
@@ -60,6 +62,12 @@ public final class RecipeReader {
         this.schema = new RecipeSchema(registry);
         this.records = new RecordReader(schema);
         this.defaults = new RecipeDefaults(schema, records, context);
+    }
+
+    /** Lets the user's recipes continue a run by the rule of {@link KeptValues}, and returns this reader. */
+    public RecipeReader continuing(Optional<BegunRun> run) {
+        begun = run;
+        return this;
     }
 
     /**
@@ -99,6 +107,7 @@ public final class RecipeReader {
             NodeInheritance.fill(root);
         } else {
             defaults.complete(source, root, new SettingOverrides(overrides));
+            begun.ifPresent(run -> KeptValues.of(run, defaults).in(root, ""));
         }
         Recipe recipe = (Recipe) records.read(Recipe.class, root, "");
         List<String> found = contradictions(source, recipe);
@@ -201,6 +210,9 @@ public final class RecipeReader {
                     source);
         }
         boolean isShort = defaults != null;
+        if (!isShort || RecipeMigration.isStored(root)) {
+            new RecipeMigration(schema).recipe(source, root);
+        }
         if (isShort) {
             ShortForms.expand(source, root, schema);
         }
@@ -250,7 +262,7 @@ public final class RecipeReader {
      * @throws RunException of kind {@link FailureKind#INPUT} if the section is missing or invalid
      */
     public EngineRecipe engine(String source, String yamlText) {
-        YamlNode root = parsed(source, yamlText);
+        YamlNode root = new RecipeMigration(schema).recipe(source, parsed(source, yamlText));
         return (EngineRecipe) records.read(EngineRecipe.class, required(root, "engine"), "engine");
     }
 

@@ -11,7 +11,6 @@ import org.waggle.common.data.Precision;
 import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Recipe;
-import org.waggle.common.recipe.yaml.YamlNode;
 
 /** Provides information about the cluster, models and data, for resolving a recipe's {@code auto} keys. */
 public interface ResolutionContext {
@@ -53,11 +52,6 @@ public interface ResolutionContext {
 
     /** Returns the cluster that the run will use. */
     Cluster cluster();
-
-    /** Returns the stored recipe of the run that is being resumed, or of the latest run of a series. */
-    default Optional<YamlNode> begun() {
-        return Optional.empty();
-    }
 
     /** Returns how many GPUs a task can reserve for lanes of its own; at least 1. */
     default int gpusPerTask() {
@@ -136,7 +130,4 @@ public interface ResolutionContext {
      * Receives each resolved key's path, YAML value and rule. A later call for the same key supersedes an earlier one.
      */
     default void decided(String key, String value, String rule) {}
-
-    /** Receives the path of an omitted key that depends on the cluster, even where it keeps its default. */
-    default void followsCluster(String key) {}
 }

@@ -69,9 +69,6 @@ public record SetOption(String said, YamlPath path, YamlNode value) {
             if (isShort && parent instanceof YamlNode.Mapping mapping) {
                 grow(mapping, i);
             }
-            if (path.steps().get(0).equals("trackers") && parent instanceof YamlNode.Items trackers) {
-                spellOut(trackers, path.steps().get(i));
-            }
             parent = existing(parent, path.steps().get(i));
         }
         if (parent instanceof YamlNode.Mapping mapping && !path.last().startsWith("[")) {
@@ -99,14 +96,6 @@ public record SetOption(String said, YamlPath path, YamlNode value) {
         } else if (before instanceof YamlNode.Scalar alone) {
             parent.values().put(step, ShortForms.map(ShortForms.ALONE, alone));
         }
-    }
-
-    /** Turns a tracker that is listed by its type alone, as TensorBoard is in earlier runs, into a map of keys. */
-    private static void spellOut(YamlNode.Items trackers, String step) {
-        YamlPath.position(trackers, step)
-                .filter(i -> trackers.items().get(i) instanceof YamlNode.Scalar)
-                .ifPresent(i -> trackers.items()
-                        .set(i, ShortForms.map("type", trackers.items().get(i))));
     }
 
     private YamlNode existing(YamlNode parent, String step) {

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.message.Term;
 import org.waggle.common.recipe.yaml.RecipeSchema;
 import org.waggle.common.recipe.yaml.YamlNode;
 import org.waggle.common.recipe.yaml.YamlPath;
@@ -116,6 +115,6 @@ final class SettingOverrides {
     }
 
     static boolean isFromSet(YamlNode value) {
-        return Term.GIVEN.isIn(value.place());
+        return value.origin() == YamlNode.Origin.OVERRIDE;
     }
 }

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.common.recipe.migration.RecipeMigration;
 import org.waggle.common.recipe.yaml.RecipeSchema;
 import org.waggle.common.recipe.yaml.RecipeWriter;
 import org.waggle.common.recipe.yaml.RecordReader;
@@ -99,7 +100,10 @@ public final class StoredPrompts {
     }
 
     private static Optional<PromptRecipe> prompts(YamlNode parent) {
-        RecordReader records = new RecordReader(new RecipeSchema(new ComponentRegistry()));
-        return YamlPath.child(parent, KEY).map(node -> (PromptRecipe) records.read(PromptRecipe.class, node, KEY));
+        RecipeSchema schema = new RecipeSchema(new ComponentRegistry());
+        // A model's file of settings has no format number.
+        return YamlPath.child(parent, KEY)
+                .map(node -> new RecipeMigration(schema).part(PromptRecipe.class, node, 0))
+                .map(node -> (PromptRecipe) new RecordReader(schema).read(PromptRecipe.class, node, KEY));
     }
 }

@@ -43,16 +43,10 @@ record TrainingChoices(AutoValues recipe, Undecided key) {
                 : Optional.empty();
     }
 
-    /** Keeps the unscaled rate of a begun run or series, whose meaning a new release must not change. */
     String learningRate() {
         AutoLearningRate rate = new AutoLearningRate(
                 argument(), recipe.at(model() + ".path").map(recipe.context()::checkpoint), recipe.isAdapted(model()));
-        boolean isKept = recipe.begun(key.path())
-                .filter(begun -> recipe.records()
-                        .read(double.class, begun, key.path())
-                        .equals(rate.unscaled().doubleValue()))
-                .isPresent();
-        return scientific(isKept ? rate.unscaled() : rate.value());
+        return scientific(rate.value());
     }
 
     /**

@@ -22,6 +22,7 @@ public final class RecipeKeys {
     public static SortedMap<String, String> of(String source, String yamlText) {
         RecipeKeys found = new RecipeKeys();
         found.add("", new YamlParser(source, line -> source + " line " + line).parse(yamlText));
+        found.keys.remove(RecipeWriter.FORMAT_KEY);
         return found.keys;
     }
 

@@ -25,9 +25,7 @@ import org.waggle.common.message.Term;
 import org.waggle.common.recipe.AdapterRecipe;
 import org.waggle.common.recipe.CorrectionRecipe;
 import org.waggle.common.recipe.ExchangeRecipe;
-import org.waggle.common.recipe.FormerDefault;
 import org.waggle.common.recipe.LastBatch;
-import org.waggle.common.recipe.Later;
 import org.waggle.common.recipe.ModelRecipe;
 import org.waggle.common.recipe.NameOrIndex;
 import org.waggle.common.recipe.Names;
@@ -278,12 +276,6 @@ public final class RecipeSchema {
                     .findFirst();
         }
 
-        private Optional<String> later() {
-            return annotation(Later.class)
-                    .or(() -> Optional.ofNullable(component.getDeclaringRecord().getAnnotation(Later.class)))
-                    .map(Later::value);
-        }
-
         private static YamlNode parsed(String yaml, String location) {
             return new YamlParser(location, line -> location).parse(yaml);
         }
@@ -310,25 +302,6 @@ public final class RecipeSchema {
                             && component.isAnnotationPresent(NameOrIndex.class)
                     ? new YamlNode.Scalar(scalar.text(), true, scalar.place())
                     : value;
-        }
-
-        /** Returns the value to assume if a resolved recipe lacks this key; empty if the key is required. */
-        public Optional<YamlNode> valueIfMissing() {
-            return later().flatMap(yaml ->
-                    yaml.isEmpty() ? defaultValue() : Optional.of(parsed(yaml, "earlier value of " + name)));
-        }
-
-        /**
-         * Returns the value at which this key is left out when a recipe is written; empty if the key is always written.
-         * Both user-written and resolved recipes read the missing key as that value.
-         */
-        public Optional<YamlNode> unwritten() {
-            return later().filter(String::isEmpty).flatMap(any -> defaultValue());
-        }
-
-        /** Returns the value of its {@link FormerDefault}, if it has one. */
-        public Optional<YamlNode> formerDefault() {
-            return annotation(FormerDefault.class).map(former -> parsed(former.value(), "former default of " + name));
         }
 
         /** Returns the rule that resolves {@code auto} for this key, if any. */

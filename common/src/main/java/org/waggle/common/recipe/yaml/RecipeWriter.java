@@ -11,8 +11,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import org.apache.commons.codec.digest.DigestUtils;
-import org.waggle.common.recipe.InertKeys;
 import org.waggle.common.recipe.Names;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.ComponentRegistry;
@@ -22,6 +20,15 @@ import org.waggle.common.spi.ComponentRegistry;
  * {@code type} first and maps sorted by name. Equal recipes give identical text, and so equal hashes.
  */
 public final class RecipeWriter {
+    /** The format of the runs that this release stores. Raise it when {@code migration.yaml} gets a change for it. */
+    public static final int FORMAT = 1;
+
+    /** The key under which a stored recipe states its format. */
+    public static final String FORMAT_KEY = "format";
+
+    /** The first line of a stored recipe. */
+    public static final String FORMAT_LINE = FORMAT_KEY + ": " + FORMAT + "\n";
+
     private final RecipeSchema schema;
 
     /** Creates a writer for recipes that use the given components. */
@@ -29,17 +36,9 @@ public final class RecipeWriter {
         this.schema = new RecipeSchema(registry);
     }
 
-    /** The recipe as YAML. */
+    /** Returns the recipe as a run stores it: its format, and every key. */
     public String write(Recipe recipe) {
-        return YamlText.of(value(Recipe.class, recipe));
-    }
-
-    /**
-     * Returns the hexadecimal SHA-256 of the recipe's canonical YAML, ignoring {@code engine.state-replicas}. The
-     * formatting of the source file does not affect it.
-     */
-    public String hash(Recipe recipe) {
-        return DigestUtils.sha256Hex(InertKeys.without(write(recipe)));
+        return FORMAT_LINE + YamlText.of(value(Recipe.class, recipe));
     }
 
     /** Converts a value of a declared type to the maps, lists and scalars that {@link YamlText} writes. */
@@ -91,19 +90,9 @@ public final class RecipeWriter {
     private Map<String, Object> keys(Object record) {
         Map<String, Object> keys = new LinkedHashMap<>();
         for (RecipeSchema.Key key : RecipeSchema.keys(record.getClass())) {
-            Object value = key.of(record);
-            if (!isOmitted(key, value)) {
-                keys.put(key.name(), value(key.component().getGenericType(), value));
-            }
+            keys.put(key.name(), value(key.component().getGenericType(), key.of(record)));
         }
         return keys;
-    }
-
-    private boolean isOmitted(RecipeSchema.Key key, Object value) {
-        return key.unwritten()
-                .map(node -> new RecordReader(schema).read(key.component().getGenericType(), node, key.name()))
-                .filter(value::equals)
-                .isPresent();
     }
 
     private static YamlNode.Scalar scalar(Object value) {

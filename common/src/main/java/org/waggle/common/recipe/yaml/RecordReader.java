@@ -19,13 +19,12 @@ import org.waggle.common.failure.InvalidValueException;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.failure.Secrets;
-import org.waggle.common.message.Term;
 import org.waggle.common.recipe.AutoMap;
 import org.waggle.common.recipe.Names;
 
 /**
- * Converts YAML nodes to records, rejecting missing keys, unknown keys and values of the wrong type. A constructor's
- * validation error is reported with the key's line.
+ * Converts YAML nodes to records, rejecting missing keys that have no default, unknown keys and values of the wrong
+ * type. A constructor's validation error is reported with the key's line.
  */
 public final class RecordReader {
     private static final String TYPE = "type";
@@ -71,7 +70,7 @@ public final class RecordReader {
     }
 
     private SortedMap<String, Object> map(Type of, YamlNode node, String path) {
-        SortedMap<String, Object> map = Term.AUTO_OF.isIn(node.place()) ? new AutoMap<>() : new TreeMap<>();
+        SortedMap<String, Object> map = node.origin() == YamlNode.Origin.AUTO ? new AutoMap<>() : new TreeMap<>();
         mapping(node, path, "must be a map of names").values().forEach((name, value) -> {
             String below = below(path, name);
             requireName(name, value, below);
@@ -135,7 +134,7 @@ public final class RecordReader {
         List<Object> values = new ArrayList<>();
         for (RecipeSchema.Key key : RecipeSchema.keys(record)) {
             YamlNode explicit = key.in(mapping);
-            YamlNode value = explicit == null ? key.valueIfMissing().orElse(null) : explicit;
+            YamlNode value = explicit == null ? key.defaultValue().orElse(null) : explicit;
             String below = below(path, key.name());
             if (value == null || value.missing()) {
                 throw missing(below, value == null ? mapping : value, key.doc());

@@ -4,11 +4,45 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.waggle.common.message.Term;
 
 /** A YAML node with its source location. The tree is mutable, so that overrides can be applied. */
 public sealed interface YamlNode {
     /** Returns the file and line of this node's key or list item, or the term for its other origin, as marked text. */
     String place();
+
+    /** Who chose a value. */
+    enum Origin {
+        /** A recipe's file, or a setting such as {@code --steps}. */
+        WRITTEN,
+        /** An override with {@code --set}. */
+        OVERRIDE,
+        /** The key's default, or that of a section around it. */
+        DEFAULT,
+        /** The preset of a training method. */
+        METHOD,
+        /** A rule that resolves {@code auto}. */
+        AUTO;
+
+        /** Returns whether the user chose the value. */
+        public boolean isStated() {
+            return this == WRITTEN || this == OVERRIDE;
+        }
+    }
+
+    /** Returns who chose this node, which its {@link #place} records. */
+    default Origin origin() {
+        if (Term.GIVEN.isIn(place())) {
+            return Origin.OVERRIDE;
+        }
+        if (Term.DEFAULT_OF.isIn(place())) {
+            return Origin.DEFAULT;
+        }
+        if (Term.METHOD.isIn(place())) {
+            return Origin.METHOD;
+        }
+        return Term.AUTO_OF.isIn(place()) ? Origin.AUTO : Origin.WRITTEN;
+    }
 
     /** Returns a short description of this node for error messages. */
     String shown();

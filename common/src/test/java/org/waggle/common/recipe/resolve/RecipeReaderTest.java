@@ -13,7 +13,6 @@ import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.CheckpointRecipe;
 import org.waggle.common.recipe.Criterion;
-import org.waggle.common.recipe.DecodingPrecision;
 import org.waggle.common.recipe.DeferredRecipeError;
 import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.GradientCheckpointing;
@@ -56,7 +55,6 @@ class RecipeReaderTest {
                         1024,
                         Precision.FLOAT32,
                         true,
-                        DecodingPrecision.EXACT,
                         10,
                         PlacementRecipe.AUTO,
                         "2"));

@@ -7,13 +7,11 @@ import org.junit.jupiter.api.Test;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.recipe.ImageRecipe;
-import org.waggle.common.recipe.Later;
 import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.spi.ComponentRegistry;
 
 class RecipeSchemaTest {
     interface Sized {
-        @Later
         @Default("1")
         @Doc("Shared.")
         int size();
@@ -31,18 +29,18 @@ class RecipeSchemaTest {
                 .isEqualTo("`1`");
         assertThat(overriding.documentedDefault()).isEqualTo("`2`");
         assertThat(overriding.doc()).isEqualTo("Shared.");
-        assertThat(overriding.unwritten()).isPresent();
     }
 
     @Test
-    void aLaterRecordStoresOnlyTheKeysThatDifferFromTheirDefaults() {
+    void everyKeyIsWrittenAndAnAbsentOneReadsAsItsDefault() {
         ComponentRegistry none = new ComponentRegistry();
         ImageRecipe images = new ImageRecipe(512, 0, ImageRecipe.Splitting.AUTO, 0, 0);
 
         String yaml = YamlText.of(new RecipeWriter(none).value(ImageRecipe.class, images));
 
-        assertThat(yaml).isEqualTo("longest-edge: 512\n");
-        assertThat(new RecipeReader(none).read(ImageRecipe.class, "images", yaml, any -> Optional.empty()))
+        assertThat(yaml).startsWith("longest-edge: 512\n").hasLineCount(5);
+        assertThat(new RecipeReader(none)
+                        .read(ImageRecipe.class, "images", "longest-edge: 512", any -> Optional.empty()))
                 .isEqualTo(images);
     }
 }

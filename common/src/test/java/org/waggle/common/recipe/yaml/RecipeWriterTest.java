@@ -32,6 +32,7 @@ class RecipeWriterTest {
     @Test
     void keysStandInTheOrderOfTheRecordsWithTypeFirst() {
         assertThat(writer.write(sound.read())).startsWith("""
+            format: 1
             name: sound
             seed: 1
             models:
@@ -102,21 +103,18 @@ class RecipeWriterTest {
     }
 
     @Test
-    void equalRecipesHaveEqualHashesHoweverTheirFilesLook() {
+    void equalRecipesHaveEqualTextsHoweverTheirFilesLook() {
         Recipe otherwise = sound.with("selector: all", "selector: {type: all} # everything")
                 .with("learning-rate: 1e-3", "learning-rate: 0.0010")
                 .read();
 
-        assertThat(writer.hash(otherwise)).isEqualTo(writer.hash(sound.read())).matches("[0-9a-f]{64}");
-        assertThat(writer.hash(sound.read("seed=2"))).isNotEqualTo(writer.hash(sound.read()));
+        assertThat(writer.write(otherwise)).isEqualTo(writer.write(sound.read()));
+        assertThat(writer.write(sound.read("seed=2"))).isNotEqualTo(writer.write(sound.read()));
     }
 
-    /** As the recipes of runs from before there were any. */
     @Test
-    void aRecipeWithoutTrackersDoesNotMentionThem() {
-        assertThat(writer.write(sound.read("trackers=[]")))
-                .isEqualTo(writer.write(sound.read()))
-                .doesNotContain("trackers");
+    void aKeyAtItsDefaultIsWrittenToo() {
+        assertThat(writer.write(sound.read())).contains("\ntrackers: []\n");
     }
 
     @Test

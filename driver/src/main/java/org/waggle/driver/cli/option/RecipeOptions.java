@@ -50,14 +50,9 @@ public final class RecipeOptions {
         return new RecipeReader(PhasePlugin.components(), context).read(recipe.name(), recipe.text(), overrides);
     }
 
-    /** The resolved recipe of a run. */
+    /** Reads a resolved recipe that a run or a comparison has stored. */
     public Recipe stored(Storage storage, org.apache.hadoop.fs.Path file) {
-        return stored(storage, file, List.of());
-    }
-
-    /** Reads a run's resolved recipe, with changes as {@code PATH=VALUE}. */
-    public Recipe stored(Storage storage, org.apache.hadoop.fs.Path file, List<String> changes) {
-        return complete(file.toString(), new String(storage.read(file), StandardCharsets.UTF_8), changes);
+        return complete(file.toString(), new String(storage.read(file), StandardCharsets.UTF_8), List.of());
     }
 
     /** Formats a recipe as it is stored in a run folder. */

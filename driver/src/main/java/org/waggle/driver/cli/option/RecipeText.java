@@ -41,9 +41,18 @@ public record RecipeText(String name, String text) {
             if (!storage.exists(path)) {
                 throw RunException.input("Cannot read %s: there is no such file", source);
             }
-            return of(source, storage.read(path));
+            return of(source, storage.read(path)).at(path, storage);
         }
-        return new RecipeText(source, TextFiles.read(Path.of(source)));
+        return new RecipeText(source, TextFiles.read(Path.of(source)))
+                .at(storage.qualified("file:" + Path.of(source).toAbsolutePath()), storage);
+    }
+
+    /** A run's own recipe may start another run, and is then read as a stored one. */
+    private RecipeText at(org.apache.hadoop.fs.Path file, Storage storage) {
+        RunFolder run = new RunFolder(file.getParent());
+        return file.equals(run.recipe()) && storage.exists(run.metrics())
+                ? new RecipeText(name, run.readRecipe(storage))
+                : this;
     }
 
     /** Returns a run's resolved recipe. */

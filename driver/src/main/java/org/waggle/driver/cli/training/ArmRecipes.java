@@ -13,6 +13,7 @@ import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.recipe.DeferredRecipeError;
 import org.waggle.common.recipe.RawRecipe;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.resolve.BegunRun;
 import org.waggle.common.recipe.yaml.RecipeSecrets;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.cli.option.RecipeOptions;
@@ -77,14 +78,25 @@ final class ArmRecipes implements ArmRuns.Arms {
                 .toList();
     }
 
-    /** Resolves and validates an arm's recipe, or loads the stored one if its input is unchanged. */
+    /** Loads an arm's stored recipe if its input is unchanged, and else resolves and validates it. */
     private Recipe read(String name, RecipeText text, List<String> overrides) {
         RawRecipe given = RecipeOptions.readRaw(text, overrides, context);
         Recipe recipe = isKept(name, given.text())
                 ? options.stored(context.storage(), file(name))
-                : new TrainingRecipes(context, warning -> {}).read(text.name(), text.text(), overrides);
+                : resolve(name, text, overrides);
         recipes.put(name, new Kept(recipe, given.text()));
         return recipe;
+    }
+
+    private Recipe resolve(String name, RecipeText text, List<String> overrides) {
+        TrainingRecipes reader = new TrainingRecipes(context, warning -> {});
+        RunFolder run = new RunFolder(new Path(folder.getParent(), name));
+        if (!context.storage().exists(run.recipe())) {
+            return reader.read(text.name(), text.text(), overrides);
+        }
+        RecipeText stored = RecipeText.of(run, context.storage());
+        BegunRun begun = new BegunRun(stored.name(), stored.text(), given(name), false, System.err::println);
+        return reader.readToContinue(text.name(), text.text(), overrides, begun);
     }
 
     /** Stores the new or changed recipes. */
@@ -109,15 +121,14 @@ final class ArmRecipes implements ArmRuns.Arms {
         return recipes.values().stream().map(Kept::recipe).toList();
     }
 
-    @Override
-    public Recipe stored(RunFolder run) {
-        return options.stored(context.storage(), run.recipe());
+    private boolean isKept(String name, String text) {
+        return given(name).filter(text::equals).isPresent();
     }
 
-    private boolean isKept(String name, String text) {
-        Storage storage = context.storage();
-        return storage.exists(rawRecipe(name))
-                && new String(storage.read(rawRecipe(name)), StandardCharsets.UTF_8).equals(text);
+    private Optional<String> given(String name) {
+        return Optional.of(rawRecipe(name))
+                .filter(context.storage()::exists)
+                .map(file -> new String(context.storage().read(file), StandardCharsets.UTF_8));
     }
 
     private Path file(String name) {

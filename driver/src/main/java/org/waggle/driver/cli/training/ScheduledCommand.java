@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 import org.waggle.common.checkpoint.Lease;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.checkpoint.SeriesFolder;
+import org.waggle.common.checkpoint.StoredRun;
+import org.waggle.common.recipe.RawRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.cli.option.RecipeOptions;
@@ -98,17 +100,17 @@ public final class ScheduledCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         RecipeText text = reading(() -> RecipeText.of(recipe, spark.storage()));
-        String name = reading(() -> RecipeOptions.readRaw(text, overrides(), spark.resolutionContext()))
-                .name();
-        try (LazySpark cluster = spark.lazily(name)) {
+        RawRecipe given = reading(() -> RecipeOptions.readRaw(text, overrides(), spark.resolutionContext()));
+        try (LazySpark cluster = spark.lazily(given.name())) {
             RunConsole console = Launcher.console();
             TrainingRecipes reader =
                     new TrainingRecipes(spark.resolutionContext(cluster), warning -> console.record(warning, 0));
-            Recipe read = reading(() -> latestRun(folder(name))
+            Recipe read = reading(() -> latestRun(folder(given.name()))
+                    .map(latest -> new StoredRun(spark.storage(), latest).begun(true, console))
                     .map(begun -> reader.readToContinue(text.name(), text.text(), overrides(), begun))
                     .orElseGet(() -> reader.readIfItFits(
                             text.name(), text.text(), overrides(), run -> spark.requireGpu(cluster, run))));
-            return run(cluster, read, console);
+            return run(cluster, read, given, console);
         }
     }
 
@@ -137,18 +139,13 @@ public final class ScheduledCommand implements Callable<Integer> {
         }
     }
 
-    private int run(LazySpark cluster, Recipe read, RunConsole console) {
+    private int run(LazySpark cluster, Recipe read, RawRecipe given, RunConsole console) {
         // Validate the series settings before anything is created.
         RecipeTexts.settings(read);
         SeriesFolder folder = folder(read.name());
         try (StopNotice notice = new StopNotice("Run the same command again to resume.");
                 JavaSparkContext context = cluster.context()) {
-            Series runs = new Series(
-                    context,
-                    folder,
-                    read,
-                    new RecipeTexts(file -> recipes.stored(HadoopSettings.storage(context), file), recipes::write),
-                    console);
+            Series runs = new Series(context, folder, read, new RecipeTexts(given.text(), recipes::write), console);
             SeriesResult outcome =
                     Termination.during(new StopSignal(runs::stop), grace.period(), () -> next(context, runs, folder));
             notice.finished();

@@ -7,13 +7,11 @@ import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.checkpoint.Lease;
 import org.waggle.common.checkpoint.RunFolder;
-import org.waggle.common.data.Records;
+import org.waggle.common.checkpoint.StoredRun;
 import org.waggle.common.recipe.RawRecipe;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.migration.StoredFormat;
 import org.waggle.common.recipe.resolve.AttemptKeys;
-import org.waggle.common.recipe.resolve.FormerDefaults;
-import org.waggle.common.recipe.resolve.RecipeReader;
-import org.waggle.common.recipe.yaml.RecipeKeys;
 import org.waggle.common.recipe.yaml.RecipeSecrets;
 import org.waggle.common.spi.Sampler.Request;
 import org.waggle.common.storage.Storage;
@@ -34,6 +32,7 @@ import org.waggle.driver.run.resolve.RunResolutionContext;
 import org.waggle.driver.run.resolve.TrainingRecipes;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.train.context.StopSignal;
+import org.waggle.driver.train.phase.PhasePlugin;
 
 /** Launches recipes that train models. */
 final class TrainingLauncher implements Launcher<Recipe> {
@@ -132,8 +131,7 @@ final class TrainingLauncher implements Launcher<Recipe> {
         TrainingRequest(RecipeText text, PartOptions parts) {
             this.text = text;
             this.parts = parts;
-            this.given =
-                    RecipeOptions.readRaw(text, parts.asGiven(recipes.overrides(), storage), spark.resolutionContext());
+            this.given = raw(text, parts.asGiven(recipes.overrides(), storage));
         }
 
         @Override
@@ -162,29 +160,33 @@ final class TrainingLauncher implements Launcher<Recipe> {
 
         @Override
         public Recipe resolveToResume(LazySpark cluster, RunFolder folder) {
-            RecipeText stored = RecipeText.of(folder, storage);
-            // An unchanged recipe resumes on any machine with the defaults resolved at its first start. So does a run's
-            // own recipe.yaml: it lacks the keys of later releases, which must not get today's defaults.
-            if (folder.isOf(storage, this::isGiven)
-                    || isGiven(RecipeOptions.readRaw(stored, List.of(), spark.resolutionContext())
-                            .text())) {
-                return recipes.stored(storage, folder.recipe(), AttemptKeys.overrides(given));
+            StoredRun run = new StoredRun(storage, folder);
+            // An unchanged recipe resumes even if its model or its data are gone, and so does the run's own
+            // recipe.yaml.
+            if (run.given()
+                            .filter(then -> AttemptKeys.equalOtherwise(then, given.text()))
+                            .isPresent()
+                    || isCopyOf(folder)) {
+                return run.recipe(PhasePlugin.components(), AttemptKeys.overrides(given));
             }
             // The cluster need not be asked, since the run keeps what it chose for the cluster of its first start.
-            RunResolutionContext resolution = spark.resolutionContext().scanningWith(cluster.scans());
-            Recipe resolved = reader(resolution)
-                    .readToContinue(text.name(), text.text(), parts.with(recipes.overrides(), storage), folder);
-            Recipe begun = begunLike(resolved, folder);
-            Recipe kept = FormerDefaults.resuming(
-                    resolution.withEngineOf(begun, resolved), begun, stored.text(), System.err::println);
-            // A stated false equals today's default, but must not give way to the stored one, which sends data.
-            return RecipeKeys.of(text.name(), given.text()).keySet().stream().anyMatch(RecipeReader::isTrackerRequest)
-                    ? Records.with(kept, "trackers", resolved.trackers())
-                    : kept;
+            return reader(spark.resolutionContext().scanningWith(cluster.scans()))
+                    .readToContinue(
+                            text.name(),
+                            text.text(),
+                            parts.with(recipes.overrides(), storage),
+                            run.begun(false, System.err::println));
         }
 
-        private boolean isGiven(String yaml) {
-            return AttemptKeys.equalOtherwise(yaml, given.text());
+        private boolean isCopyOf(RunFolder folder) {
+            RecipeText asStored = new RecipeText(text.name(), StoredFormat.stated(text.name(), text.text()));
+            return AttemptKeys.equalOtherwise(
+                    raw(asStored, parts.asGiven(recipes.overrides(), storage)).text(),
+                    raw(RecipeText.of(folder, storage), List.of()).text());
+        }
+
+        private RawRecipe raw(RecipeText recipe, List<String> overrides) {
+            return RecipeOptions.readRaw(recipe, overrides, spark.resolutionContext());
         }
 
         @Override

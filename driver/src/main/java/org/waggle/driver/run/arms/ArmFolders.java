@@ -1,23 +1,30 @@
 package org.waggle.driver.run.arms;
 
 import java.util.Collection;
+
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.commons.codec.digest.DigestUtils;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.checkpoint.CheckpointStore;
 import org.waggle.common.checkpoint.Manifest;
 import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.checkpoint.StoredRun;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.InertKeys;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.yaml.RecipeWriter;
+
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.run.TrainingRun;
 import org.waggle.driver.run.input.StoredPaths;
 import org.waggle.driver.run.session.RunPart;
+import org.waggle.driver.train.phase.PhasePlugin;
 import org.waggle.driver.train.plan.Lengths;
 import org.waggle.executor.model.RewardModels;
 
@@ -36,6 +43,7 @@ record ArmFolders(
         Function<String, RunFolder> folders,
         BiConsumer<Recipe, RunFolder> train) {
     private static final String HALF = ".half-a-copy";
+    private static final String SHARED = "warm-up-";
 
     /**
      * Creates an arm's run from a copy of the initial phases that it shares with other arms. The recipe is written
@@ -52,7 +60,7 @@ record ArmFolders(
         storage.makeFolder(folder.root());
         storage.replace(mark, new byte[0]);
         new SharedPhases(arms, writer).of(recipe).ifPresent(first -> {
-            RunFolder shared = folders.apply("warm-up-" + writer.hash(first).substring(0, 12));
+            RunFolder shared = sharedRun(first, folder.root().getParent());
             if (!storage.exists(shared.recipe())) {
                 branch(first, shared);
             }
@@ -71,9 +79,29 @@ record ArmFolders(
         storage.delete(mark);
     }
 
+    /** Finds a shared run by its recipe. The hash only names a new one, since it changes with every added key. */
+    private RunFolder sharedRun(Recipe recipe, Path parent) {
+        return storage.list(parent).stream()
+                .map(entry -> entry.getPath().getName())
+                .filter(name -> name.matches(SHARED + "\\p{XDigit}{12}"))
+                .map(folders)
+                .filter(run -> storage.exists(run.recipe())
+                        && InertKeys.equalOtherwise(
+                                new StoredRun(storage, run).recipe(PhasePlugin.components(), List.of()), recipe))
+                .findFirst()
+                .orElseGet(() ->
+                        folders.apply(SHARED + DigestUtils.sha256Hex(writer.write(recipe)).substring(0, 12)));
+    }
+
     /** Copies a run's output, but only the checkpoints needed to continue from it. */
     private void copyRun(Recipe recipe, RunFolder from, RunFolder to) {
-        Set<String> own = Stream.of(from.recipe(), from.lease(), from.placement(), from.report(), from.checkpoints())
+        Set<String> own = Stream.of(
+                        from.recipe(),
+                        from.originalRecipe(),
+                        from.lease(),
+                        from.placement(),
+                        from.report(),
+                        from.checkpoints())
                 .map(Path::getName)
                 .collect(Collectors.toSet());
         storage.list(from.root()).stream()

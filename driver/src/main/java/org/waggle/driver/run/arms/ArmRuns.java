@@ -6,10 +6,10 @@ import java.util.function.Function;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.checkpoint.StoredRun;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.InertKeys;
 import org.waggle.common.recipe.Recipe;
-import org.waggle.common.recipe.resolve.FormerDefaults;
 import org.waggle.common.recipe.yaml.RecipeWriter;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.observe.metrics.MetricsLine;
@@ -22,6 +22,7 @@ import org.waggle.driver.run.journal.StepListener;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.files.ClusterResources;
 import org.waggle.driver.train.context.StopSignal;
+import org.waggle.driver.train.phase.PhasePlugin;
 
 /** Runs or resumes the arms of a comparison, each in its own folder. */
 public final class ArmRuns implements ArmRunner {
@@ -44,9 +45,6 @@ public final class ArmRuns implements ArmRunner {
 
         /** Returns the recipes of all arms and seeds. */
         Collection<Recipe> recipes();
-
-        /** Returns the recipe stored in a run's folder. */
-        Recipe stored(RunFolder run);
     }
 
     /**
@@ -104,7 +102,7 @@ public final class ArmRuns implements ArmRunner {
         return target.run(arm, seed, console, COUNT, folder -> startOrResume(arms.recipe(arm, seed), folder));
     }
 
-    private List<MetricsLine> startOrResume(Recipe given, RunFolder folder) {
+    private List<MetricsLine> startOrResume(Recipe recipe, RunFolder folder) {
         if (!storage.exists(folder.recipe())) {
             prepareArms();
             new ArmFolders(
@@ -113,10 +111,8 @@ public final class ArmRuns implements ArmRunner {
                             writer,
                             name -> new RunFolder(new Path(target.root(), name)),
                             this::train)
-                    .branch(given, folder);
+                    .branch(recipe, folder);
         }
-        String stored = folder.readRecipe(storage);
-        Recipe recipe = FormerDefaults.resuming(given, arms.stored(folder), stored, console);
         requireSame(recipe, folder);
         return Reports.withInitial(storage, folder, train(recipe, folder));
     }
@@ -131,8 +127,8 @@ public final class ArmRuns implements ArmRunner {
 
     /** Rejects a folder that holds the results of a different recipe. */
     private void requireSame(Recipe recipe, RunFolder folder) {
-        // Re-serialize the stored recipe, because earlier releases wrote fewer keys.
-        if (!InertKeys.equalOtherwise(writer.write(arms.stored(folder)), writer.write(recipe))) {
+        if (!InertKeys.equalOtherwise(
+                new StoredRun(storage, folder).recipe(PhasePlugin.components(), List.of()), recipe)) {
             throw RunException.input(
                     "Cannot resume %s: its recipe differs from the arm's (remove that folder, or choose another --run)",
                     Storage.shown(folder.root()));

@@ -180,6 +180,7 @@ final class TrialRuns {
                         run.console().record(new Warning(warning.name(), warning.message()), warning.step()));
         Set<String> kept = Set.of(
                 trial.recipe().getName(),
+                trial.originalRecipe().getName(),
                 trial.warnings().getName(),
                 trial.report().getName(),
                 LatestAttempt.FILE);

@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.checkpoint.Lease;
 import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.checkpoint.StoredRun;
 import org.waggle.common.data.Records;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
@@ -25,7 +26,6 @@ import org.waggle.driver.observe.status.LatestAttempt;
 import org.waggle.driver.observe.status.RunState;
 import org.waggle.driver.report.Trials;
 import org.waggle.driver.report.Trials.Trial;
-import org.waggle.driver.run.Resumption;
 import org.waggle.driver.run.TrainingRun;
 import org.waggle.driver.run.input.CodeVersions;
 import org.waggle.driver.run.input.StoredPaths;
@@ -66,7 +66,9 @@ public record TunedRun(
     }
 
     private Recipe tuned(Lease lease) {
-        Recipe stored = new Resumption(storage(), folder, List.of()).recipe();
+        StoredRun run = new StoredRun(storage(), folder);
+        run.migrate(PhasePlugin.components(), console);
+        Recipe stored = run.recipe(PhasePlugin.components(), List.of());
         if (!stored.needsTuning()) {
             // The recipe was given again after the trials had ended.
             return Records.with(stored.connectedLike(recipe), "warnings", recipe.warnings());

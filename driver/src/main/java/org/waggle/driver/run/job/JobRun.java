@@ -12,6 +12,7 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.checkpoint.Lease;
 import org.waggle.common.checkpoint.Manifest;
 import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.checkpoint.StoredRun;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
@@ -36,6 +37,7 @@ import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.SparkTasks;
 import org.waggle.driver.spark.files.ClusterResources;
 import org.waggle.driver.train.context.StopSignal;
+import org.waggle.driver.train.phase.PhasePlugin;
 import org.waggle.driver.train.recovery.ResumeHint;
 import org.waggle.driver.train.store.RecordTable;
 import org.waggle.executor.python.PythonCode;
@@ -96,6 +98,7 @@ public final class JobRun {
     }
 
     private List<MetricsLine> runToEnd(Lease lease) {
+        new StoredRun(storage, folder).migrate(PhasePlugin.components(), console);
         StoredCode stored = new StoredCode(storage, folder);
         stored.store(recipe);
         console.open(storage, folder);

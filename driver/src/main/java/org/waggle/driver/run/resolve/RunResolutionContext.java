@@ -1,6 +1,5 @@
 package org.waggle.driver.run.resolve;
 
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,10 +18,8 @@ import java.util.stream.Stream;
 import org.apache.spark.SparkConf;
 import org.apache.spark.sql.SparkSession;
 import org.slf4j.LoggerFactory;
-import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.data.Choice;
 import org.waggle.common.data.Precision;
-import org.waggle.common.data.Records;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
@@ -30,10 +27,8 @@ import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.PlacementRecipe;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Recipe;
-import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.recipe.resolve.ResolutionContext;
 import org.waggle.common.recipe.resolve.ResolutionContext.Cluster;
-import org.waggle.common.recipe.yaml.YamlNode;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.scan.Scans;
@@ -69,9 +64,7 @@ public final class RunResolutionContext implements ResolutionContext {
     private final Set<Warning> warnings;
     private final Map<String, String> decisions = new LinkedHashMap<>();
     private final Map<String, String> results = new LinkedHashMap<>();
-    private final Set<String> automatic = new HashSet<>();
     private Optional<Scans> scans = Optional.empty();
-    private Optional<YamlNode> begun = Optional.empty();
     private Optional<Supplier<ModelSpec>> reader = Optional.empty();
 
     /**
@@ -134,18 +127,6 @@ public final class RunResolutionContext implements ResolutionContext {
     public RunResolutionContext scanningWith(Scans cluster) {
         scans = Optional.of(cluster);
         return this;
-    }
-
-    /** Resolves recipes that continue a run, or the series that it is the latest of. */
-    void continues(RunFolder run) {
-        // The rate that a trial has chosen could equal that of an earlier release.
-        begun = Optional.of(RecipeReader.parsed(run.recipe().toString(), run.readRecipe(storage)))
-                .filter(stored -> !storage.exists(run.tuning()));
-    }
-
-    @Override
-    public Optional<YamlNode> begun() {
-        return begun;
     }
 
     /** Detects columns for a model that no recipe names, which is opened only if needed, and returns this context. */
@@ -368,23 +349,6 @@ public final class RunResolutionContext implements ResolutionContext {
     @Override
     public void decided(String key, String value, String rule) {
         decisions.put(key, "# auto          %s: %s (%s)\n".formatted(key, value, rule));
-        automatic.add(key);
-    }
-
-    @Override
-    public void followsCluster(String key) {
-        automatic.add(key);
-    }
-
-    /**
-     * Returns a recipe that was resolved here, with a begun run's values for the engine keys that were chosen
-     * automatically. They follow the cluster, which may have changed since that run started.
-     */
-    public Recipe withEngineOf(Recipe begun, Recipe resolved) {
-        Map<String, Object> stored = Records.values(begun.engine());
-        Map<String, Object> values = Records.values(resolved.engine());
-        values.replaceAll((key, value) -> automatic.contains("engine." + key) ? stored.get(key) : value);
-        return Records.with(resolved, "engine", Records.with(resolved.engine(), values.values()));
     }
 
     /** Returns the settings chosen automatically so far, one per line. */

@@ -1,9 +1,12 @@
 package org.waggle.driver.run.resolve;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
-import org.waggle.common.checkpoint.RunFolder;
+import java.util.function.Supplier;
+import org.waggle.common.recipe.DeferredRecipeError;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.resolve.BegunRun;
 import org.waggle.common.recipe.resolve.RecipeCheck;
 import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.recipe.resolve.TrialRecipes;
@@ -39,7 +42,12 @@ public record TrainingRecipes(RunResolutionContext context, Consumer<Warning> lo
      */
     public Recipe readIfItFits(String source, String yaml, List<String> overrides, Consumer<RunMemory> requireRoom) {
         return withWarnings(DeferredWeights.during(new DriverSnapshots(context.storage()), weights -> {
-            Recipe recipe = resolve(source, yaml, overrides, new DownloadGate(weights, context.storage(), requireRoom));
+            Recipe recipe = resolve(
+                    source,
+                    yaml,
+                    overrides,
+                    new DownloadGate(weights, context.storage(), requireRoom),
+                    Optional.empty());
             // Weights can contradict their configuration, as an LM head that is not really tied does. The defaults
             // must not depend on whether the model was cached.
             boolean isMisjudged = weights.hasHeldBack() && context.modelFacts().reread(context::warn);
@@ -55,26 +63,25 @@ public record TrainingRecipes(RunResolutionContext context, Consumer<Warning> lo
         return recipe;
     }
 
-    /**
-     * As {@link #read}, for a run or series that goes on from its own weights instead of the recipe's.
-     *
-     * @param begun the run, or the latest run of the series
-     */
-    public Recipe readToContinue(String source, String yaml, List<String> overrides, RunFolder begun) {
-        context.continues(begun);
-        Recipe recipe = resolve(source, yaml, overrides);
+    /** As {@link #read}, for a run or series that goes on from its own weights, and keeps its unstated values. */
+    public Recipe readToContinue(String source, String yaml, List<String> overrides, BegunRun begun) {
+        Recipe recipe = resolve(source, yaml, overrides, this::findError, Optional.of(begun));
         context.warnings().forEach(logged);
         return recipe;
     }
 
     private Recipe resolve(String source, String yaml, List<String> overrides) {
-        return resolve(
-                source, yaml, overrides, (read, finished) -> RecipeValidation.findError(read, context.storage()));
+        return resolve(source, yaml, overrides, this::findError, Optional.empty());
     }
 
-    private Recipe resolve(String source, String yaml, List<String> overrides, RecipeCheck check) {
+    private Optional<DeferredRecipeError> findError(Recipe read, Supplier<Recipe> finished) {
+        return RecipeValidation.findError(read, context.storage());
+    }
+
+    private Recipe resolve(
+            String source, String yaml, List<String> overrides, RecipeCheck check, Optional<BegunRun> begun) {
         components.replaced().forEach(replaced -> context.warn(SetupWarning.REPLACED_COMPONENT.of(replaced)));
-        Recipe recipe = new RecipeReader(components, context).read(source, yaml, overrides, check);
+        Recipe recipe = new RecipeReader(components, context).continuing(begun).read(source, yaml, overrides, check);
         ReplayQueries.requireRecorded(recipe, context);
         // Only to refuse invalid trials now. A context of their own keeps their choices out of those shown for the run.
         TrialRecipes.of(recipe, components, context.forModels(List.of()));

@@ -4,12 +4,14 @@ import java.time.Instant;
 import java.util.Optional;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
+import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.checkpoint.SeriesFolder;
 import org.waggle.common.recipe.ModelRecipe;
 import org.waggle.common.recipe.NewDataRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.ScheduledRecipe;
 import org.waggle.common.recipe.StartRecipe;
+import org.waggle.common.recipe.yaml.RecipeSecrets;
 import org.waggle.common.warning.Log;
 import org.waggle.driver.dataset.incremental.DataIncrement;
 import org.waggle.driver.dataset.incremental.Watermark;
@@ -45,13 +47,14 @@ record NextRun(JavaSparkContext spark, Recipe recipe, RecipeTexts texts, SeriesH
                             skipped.isEmpty() ? "" : ", apart from skipped data (" + skipped + ")")));
         }
         Optional<SeriesResult> start = start();
-        boolean isBegun = new RunSetup(spark, recipe(start), texts.writer().apply(recipe(start)), log)
+        Optional<RunFolder> begun = new RunSetup(
+                        spark, recipe(start), texts.writer().apply(recipe(start)), log)
                 .of(
                         history.folder().run(history.next()).root(),
                         added,
-                        settings().minProblems())
-                .isPresent();
-        return isBegun
+                        settings().minProblems());
+        begun.ifPresent(run -> RecipeSecrets.store(history.storage(), run.rawRecipe(), texts.given()));
+        return begun.isPresent()
                 ? Optional.empty()
                 : Optional.of(nothing("the new data has fewer than %d problems to train on (scheduled.min-problems)"
                         .formatted(settings().minProblems())));

@@ -1,18 +1,17 @@
 package org.waggle.driver.run.series;
 
 import java.util.function.Function;
-import org.apache.hadoop.fs.Path;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.ScheduledRecipe;
 
 /**
- * Reads and serializes the recipes stored in run folders.
+ * The texts that each run of a series stores.
  *
- * @param reader reads a recipe file
+ * @param given the user's recipe, before defaults were applied
  * @param writer serializes a resolved recipe
  */
-public record RecipeTexts(Function<Path, Recipe> reader, Function<Recipe, String> writer) {
+public record RecipeTexts(String given, Function<Recipe, String> writer) {
     /**
      * Returns a recipe's settings for recurring training.
      *

@@ -12,6 +12,7 @@ import org.waggle.common.checkpoint.Lease;
 import org.waggle.common.checkpoint.Manifest;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.checkpoint.SeriesFolder;
+import org.waggle.common.checkpoint.StoredRun;
 import org.waggle.common.data.Records;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
@@ -27,6 +28,7 @@ import org.waggle.driver.run.TrainingRun;
 import org.waggle.driver.run.journal.Reports;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.train.context.StopSignal;
+import org.waggle.driver.train.phase.PhasePlugin;
 import org.waggle.driver.train.plan.Lengths;
 
 /**
@@ -133,8 +135,8 @@ public final class Series {
     private void finish(SeriesHistory history, int number, BiFunction<Storage, Path, Lease> leases) {
         RunFolder run = folder.run(number);
         // Otherwise a warning that stopped the run could never be allowed.
-        Recipe own =
-                Records.with(texts.reader().apply(run.recipe()).connectedLike(recipe), "warnings", recipe.warnings());
+        Recipe stored = new StoredRun(storage, run).recipe(PhasePlugin.components(), List.of());
+        Recipe own = Records.with(stored.connectedLike(recipe), "warnings", recipe.warnings());
         skipped = Skipped.of(storage, run.data());
         try (Lease lease = leases.apply(storage, run.lease())) {
             train(run, own, lease);

@@ -16,7 +16,6 @@ import org.waggle.common.recipe.Conflict;
 import org.waggle.common.recipe.EarlyStopping;
 import org.waggle.common.recipe.Interval;
 import org.waggle.common.recipe.LastBatch;
-import org.waggle.common.recipe.Later;
 import org.waggle.common.recipe.OptimizerRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.ReferenceRecipe;
@@ -54,13 +53,13 @@ public record Labelled(
         @Default("binary-cross-entropy") @Doc("Loss function. Must accept labels or ratings.")
         Objective objective,
 
-        @Later @Default("none") @Auto(Choice.REFERENCE) @Doc("Reference model for a loss that trains the policy.")
+        @Default("none") @Auto(Choice.REFERENCE) @Doc("Reference model for a loss that trains the policy.")
         ReferenceRecipe reference,
 
         @Default("{learning-rate: auto 1e-5 at 4096, schedule: {shape: linear, warm-up: up to 10}}")
         OptimizerRecipe optimizer,
 
-        @Later @Default("0") Interval evaluateEvery,
+        @Default("0") Interval evaluateEvery,
 
         EarlyStopping earlyStopping,
         Task task)

@@ -11,7 +11,6 @@ import org.waggle.common.recipe.Conflict;
 import org.waggle.common.recipe.EarlyStopping;
 import org.waggle.common.recipe.Interval;
 import org.waggle.common.recipe.LastBatch;
-import org.waggle.common.recipe.Later;
 import org.waggle.common.recipe.OptimizerRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.ReferenceRecipe;
@@ -46,7 +45,7 @@ public record Pairs(
         Interval evaluateEvery,
         EarlyStopping earlyStopping,
 
-        @Later Task task)
+        Task task)
         implements TextPhase {
     public Pairs {
         TextPhase.check(steps, batchSize, passes);

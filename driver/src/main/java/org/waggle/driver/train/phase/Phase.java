@@ -11,7 +11,6 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.recipe.EarlyStopping;
 import org.waggle.common.recipe.Interval;
 import org.waggle.common.recipe.LastBatch;
-import org.waggle.common.recipe.Later;
 import org.waggle.common.recipe.OptimizerRecipe;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.spi.Task;
@@ -40,14 +39,12 @@ public interface Phase extends PhaseRecipe {
     int steps();
 
     @Override
-    @Later
     @Default("0")
     @Doc(
             "Length in passes over the training rows (epochs), which may be fractional. Applies if steps is omitted or -1.")
     double passes();
 
     @Override
-    @Later
     @Default("auto")
     @Doc("What happens to the rows at the end of a pass that do not fill a batch.")
     LastBatch lastBatch();
@@ -62,7 +59,6 @@ public interface Phase extends PhaseRecipe {
     Interval evaluateEvery();
 
     @Override
-    @Later
     @Default(EarlyStopping.DEFAULT_KEYS)
     @Doc("Ends the phase when a metric stops improving.")
     EarlyStopping earlyStopping();

@@ -23,7 +23,6 @@ import org.waggle.common.recipe.ExchangeRecipe;
 import org.waggle.common.recipe.FailedReward;
 import org.waggle.common.recipe.Interval;
 import org.waggle.common.recipe.LastBatch;
-import org.waggle.common.recipe.Later;
 import org.waggle.common.recipe.NodeRecipe;
 import org.waggle.common.recipe.OptimizerRecipe;
 import org.waggle.common.recipe.Recipe;
@@ -99,13 +98,11 @@ public record Reinforcement(
         @Default("1") @Doc("Number of mini-batches per pass, one optimizer update each.")
         int miniBatches,
 
-        @Later
         @Default("false")
         @Doc("Draws mini-batches from single completions instead of whole groups, so that an update can be smaller than"
                 + " a group. Advantages still come from whole groups.")
         boolean splitGroups,
 
-        @Later
         @Default("0")
         @Doc("Optimizer updates after which the last step ends early, and over which the learning rate is scheduled; 0"
                 + " for all of them.")
@@ -126,15 +123,14 @@ public record Reinforcement(
         Interval evaluateEvery,
         EarlyStopping earlyStopping,
 
-        @Later Task task,
+        Task task,
 
-        @Later
         @Default("drawn")
         @Doc("Source of completions. By default the policy generates them; recorded replays the phase's query with"
                 + " its stored tokens, log-probabilities and rewards; given only scores the dataset's completions.")
         Completions completions,
 
-        @Later @Default("{}") @Doc("Reward functions that replace the recipe's in this phase; {} uses the recipe's.")
+        @Default("{}") @Doc("Reward functions that replace the recipe's in this phase; {} uses the recipe's.")
         Map<String, Reward> rewards)
         implements Phase, RolloutPhase {
     /** Where the completions of a step come from. */

@@ -11,7 +11,6 @@ import org.waggle.common.recipe.EarlyStopping;
 import org.waggle.common.recipe.EpisodeRecipe;
 import org.waggle.common.recipe.Interval;
 import org.waggle.common.recipe.LastBatch;
-import org.waggle.common.recipe.Later;
 import org.waggle.common.recipe.OptimizerRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.TrainingSignal;
@@ -43,7 +42,7 @@ public record Supervised(
         Interval evaluateEvery,
         EarlyStopping earlyStopping,
 
-        @Later Task task)
+        Task task)
         implements TextPhase {
     public Supervised {
         TextPhase.check(steps, batchSize, passes);

@@ -4,7 +4,6 @@ import java.util.List;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.recipe.Conflict;
-import org.waggle.common.recipe.Later;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Draw;
 import org.waggle.driver.train.context.RunContext;
@@ -26,8 +25,7 @@ public record Share(
                 + " exchange/filled).")
         int limit,
 
-        @Default("2") @Later("1") @Doc(Sharing.LENGTH_FACTOR)
-        double lengthFactor,
+        @Default("2") @Doc(Sharing.LENGTH_FACTOR) double lengthFactor,
 
         @Default("none") @Doc("Off-policy correction for external completions.")
         OffPolicy offPolicy,

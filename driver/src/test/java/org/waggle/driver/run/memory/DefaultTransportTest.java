@@ -70,9 +70,6 @@ class DefaultTransportTest {
     }
 
     private GradientTransport resumed(Recipe begun, SparkConf conf, String... overrides) throws IOException {
-        RunResolutionContext context = new RunResolutionContext(STORAGE, conf);
-        return context.withEngineOf(begun, models.recipe("tiny", context, overrides))
-                .engine()
-                .gradientTransport();
+        return models.resumed(begun, "tiny", conf, overrides).engine().gradientTransport();
     }
 }

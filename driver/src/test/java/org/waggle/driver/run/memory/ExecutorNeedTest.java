@@ -19,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.driver.cli.dryrun.RunPlan;
 import org.waggle.driver.run.memory.estimate.RunMemory;
-import org.waggle.driver.run.resolve.RunResolutionContext;
 import org.waggle.driver.spark.TaskGpus;
 import org.waggle.executor.engine.runtime.CpuArithmetic;
 
@@ -106,11 +105,9 @@ class ExecutorNeedTest {
     @Test
     void aRecipeThatIsResolvedAgainOnAnotherClusterKeepsTheChoicesOfItsRun() throws IOException {
         Recipe begun = models.recipe("qwen2.5-7b", cluster(8).set(TaskGpus.AMOUNT, "8"), LORA);
-        RunResolutionContext automatic = new RunResolutionContext(STORAGE, cluster(3));
-        RunResolutionContext stated = new RunResolutionContext(STORAGE, cluster(3));
 
-        Recipe again = automatic.withEngineOf(begun, models.recipe("qwen2.5-7b", automatic, LORA));
-        Recipe changed = stated.withEngineOf(begun, models.recipe("qwen2.5-7b", stated, LORA, "engine.lanes=3"));
+        Recipe again = models.resumed(begun, "qwen2.5-7b", cluster(3), LORA);
+        Recipe changed = models.resumed(begun, "qwen2.5-7b", cluster(3), LORA, "engine.lanes=3");
 
         assertThat(again.engine()).isEqualTo(begun.engine());
         assertThat(changed.engine().lanes()).isEqualTo(3);

@@ -8,12 +8,15 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.spark.SparkConf;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.resolve.BegunRun;
 import org.waggle.common.recipe.resolve.RecipeReader;
+import org.waggle.common.recipe.yaml.RecipeWriter;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.run.memory.estimate.RunMemory;
@@ -65,12 +68,24 @@ public record LargeModels(Path root) {
     }
 
     public Recipe recipe(String shape, RunResolutionContext context, String... overrides) throws IOException {
+        return read(shape, new RecipeReader(REGISTRY, context), overrides);
+    }
+
+    /** Resolves the recipe again, to resume a run that began with another resolution of it. */
+    public Recipe resumed(Recipe begun, String shape, SparkConf conf, String... overrides) throws IOException {
+        BegunRun run =
+                new BegunRun("begun", new RecipeWriter(REGISTRY).write(begun), Optional.empty(), false, note -> {});
+        RecipeReader reader = new RecipeReader(REGISTRY, new RunResolutionContext(STORAGE, conf));
+        return read(shape, reader.continuing(Optional.of(run)), overrides);
+    }
+
+    private Recipe read(String shape, RecipeReader reader, String... overrides) throws IOException {
         String yaml = """
                 models: {policy: %s}
                 task: {path: ../recipes/data/products.jsonl, columns: {prompt: question, answer: answer}}
                 rewards: math
                 """.formatted(folder(shape));
-        return new RecipeReader(REGISTRY, context).read("large", yaml, List.of(overrides));
+        return reader.read("large", yaml, List.of(overrides));
     }
 
     /** Plans for a CPU with the kernels and bfloat16 instructions, so that no test depends on this machine's. */

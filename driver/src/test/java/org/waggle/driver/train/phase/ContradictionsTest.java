@@ -14,7 +14,6 @@ import org.waggle.common.recipe.AdapterRecipe;
 import org.waggle.common.recipe.CheckpointRecipe;
 import org.waggle.common.recipe.CorrectionRecipe;
 import org.waggle.common.recipe.Criterion;
-import org.waggle.common.recipe.DecodingPrecision;
 import org.waggle.common.recipe.EarlyStopping;
 import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.EpisodeRecipe;
@@ -123,7 +122,6 @@ class ContradictionsTest {
                 1,
                 Precision.FLOAT32,
                 true,
-                DecodingPrecision.EXACT,
                 1,
                 PlacementRecipe.AUTO,
                 "2");
@@ -148,8 +146,7 @@ class ContradictionsTest {
                                 0,
                                 8,
                                 ValidationRecipe.Average.EXAMPLES,
-                                ValidationRecipe.Initial.NEVER,
-                                false),
+                                ValidationRecipe.Initial.NEVER),
                         engine(),
                         new CheckpointRecipe(
                                 Interval.of(1), 1, "", Criterion.Better.AUTO, CheckpointRecipe.Result.LAST, 0),

@@ -1,6 +1,5 @@
 package org.waggle.executor.model.export;
 
-import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -51,11 +50,8 @@ record OriginalModel(Model model) {
         Path folder = new Path(new Path(stored.file()), up);
         return new ModelFolder(storage, folder)
                 .run()
-                .map(run -> run.publicRecipe(storage))
-                .flatMap(recipe -> StoredPrompts.sourceOfRun(
-                        Storage.shown(recipe),
-                        new String(storage.read(recipe), StandardCharsets.UTF_8),
-                        folder.getName()))
+                .flatMap(run -> StoredPrompts.sourceOfRun(
+                        Storage.shown(run.recipe()), run.readPublicRecipe(storage), folder.getName()))
                 .map(path -> SavedInputs.near(storage, folder, path)
                         .map(Path::toString)
                         .orElse(path));

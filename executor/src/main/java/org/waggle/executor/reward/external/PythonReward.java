@@ -12,7 +12,6 @@ import org.waggle.common.data.Group;
 import org.waggle.common.data.Scores;
 import org.waggle.common.data.Shorthand;
 import org.waggle.common.failure.Check;
-import org.waggle.common.recipe.FormerDefault;
 import org.waggle.common.spi.Resource;
 import org.waggle.common.spi.ResourceFiles;
 import org.waggle.common.spi.Reward;
@@ -42,9 +41,7 @@ public record PythonReward(
 
         @Default("reward") @Doc("Name of the function.") String function,
 
-        @Default("''")
-        @FormerDefault("python3")
-        @Doc("The Python interpreter; if empty, the one that started Waggle, or on a cluster python3.")
+        @Default("''") @Doc("The Python interpreter; if empty, the one that started Waggle, or on a cluster python3.")
         String executable,
 
         @Default("20")

@@ -10,7 +10,6 @@ import org.waggle.common.data.Group;
 import org.waggle.common.data.Scores;
 import org.waggle.common.failure.Check;
 import org.waggle.common.recipe.Components;
-import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.Resource;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
@@ -38,13 +37,11 @@ public record TrlReward(
         @Default("600") @Doc("Time limit of one call in seconds, including imports.")
         int timeoutSeconds,
 
-        @Later
         @Default("text")
         @Doc("text: each message's content is its whole text. trl: reasoning is in reasoning_content, and a tool's list"
                 + " stays a list.")
         Messages messages,
 
-        @Later
         @Default("executors")
         @Doc("executors: one call per group. script: one call per batch in the Python script that trains, if there is"
                 + " one; its reward_process sets this.")

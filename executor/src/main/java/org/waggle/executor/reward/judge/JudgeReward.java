@@ -21,7 +21,6 @@ import org.waggle.common.data.Remark;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Scores;
 import org.waggle.common.failure.Check;
-import org.waggle.common.recipe.Later;
 import org.waggle.common.recipe.Quantization;
 import org.waggle.common.spi.Resource;
 import org.waggle.common.spi.Reward;
@@ -61,7 +60,6 @@ public record JudgeReward(
                 + " \"Bearer ${JUDGE_KEY}\".")
         Map<String, String> headers,
 
-        @Later
         @Default("{}")
         @Doc("Fields to add or override in each request, such as reasoning_effort: low; null removes a field.")
         ObjectNode extraBody,
@@ -74,7 +72,7 @@ public record JudgeReward(
         @Doc("Maximum retries after a transient failure, >= 0, with exponential backoff from 0.5 s to 30 s.")
         int retries,
 
-        @Later("16") @Default("32") @Doc("Maximum concurrent requests per executor, from 1 to 1024.")
+        @Default("32") @Doc("Maximum concurrent requests per executor, from 1 to 1024.")
         int concurrency,
 
         @Default("yes-no") @Doc("Format of the verdict that ends the judge's response.")
@@ -87,7 +85,6 @@ public record JudgeReward(
         @Default("false") @Doc("Whether the judge first generates a rubric from the prompt and then applies it.")
         boolean criteria,
 
-        @Later
         @Default("\"\"")
         @Doc("Step separator, such as a newline. Each step is judged with the preceding ones, and the minimum is the"
                 + " score. Empty judges the whole completion.")
@@ -108,7 +105,6 @@ public record JudgeReward(
                 + " {verdict} (the format instruction); empty for the built-in one.")
         String prompt,
 
-        @Later
         @Default("''")
         @Doc("Rubric prompt template with the placeholders {prompt} and {question}; empty for the built-in one.")
         String criteriaPrompt,
@@ -126,26 +122,21 @@ public record JudgeReward(
         @Default("1") @Doc("Number of CPU threads of a local judge.")
         int threads,
 
-        @Later
         @Default("brief")
         @Doc("What the judge writes before its verdict: brief (a few sentences), principles (weighted principles, then"
                 + " a critique) or think (scores by dimension in <think> tags, with the verdict in <answer> tags).")
         JudgeReasoning reasoning,
 
-        @Later
         @Default("auto")
         @Doc(
                 "Quantization of a local judge's linear layers: nf4, fp4, none, or auto (as the model is declared, stored or trained).")
         Quantization quantization,
 
-        @Later
         @Default("0")
         @Doc("Sequences that a local judge decodes at once; 0 is 32 on CPUs, and on a GPU as many as fit, up to 256.")
         int slots,
 
-        @Later
-        @Default("true")
-        @Doc("Whether the judge sees the prompt's images. A judge that reads only text needs false.")
+        @Default("true") @Doc("Whether the judge sees the prompt's images. A judge that reads only text needs false.")
         boolean showsImages)
         implements ModelJudge {
     private static final ObjectMapper JSON = new ObjectMapper();

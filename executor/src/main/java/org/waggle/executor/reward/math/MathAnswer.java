@@ -6,7 +6,6 @@ import org.waggle.common.data.Completion;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
-import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.CompletionVerifier;
 import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.executor.reward.AcceptedAnswers;
@@ -20,8 +19,8 @@ import org.waggle.executor.reward.AcceptedAnswers;
 @Doc("Returns 1 if the final answer, in LaTeX or plain text, is mathematically equivalent to the ground"
         + " truth, else 0.")
 public record MathAnswer(
-        @Later("score") @Default("zero") @Doc(UnfinishedReasoning.DOC)
-        UnfinishedReasoning unfinishedReasoning) implements CompletionVerifier {
+        @Default("zero") @Doc(UnfinishedReasoning.DOC) UnfinishedReasoning unfinishedReasoning)
+        implements CompletionVerifier {
     private static final Pattern PAIR = Pattern.compile("[0-9]{1,30},[0-9]{1,30}");
 
     @Override

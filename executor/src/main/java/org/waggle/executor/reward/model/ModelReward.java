@@ -16,7 +16,6 @@ import org.waggle.common.data.Scores;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.EncoderInput;
-import org.waggle.common.recipe.Later;
 import org.waggle.common.recipe.NameOrIndex;
 import org.waggle.common.recipe.Quantization;
 import org.waggle.common.spi.Resource;
@@ -47,7 +46,6 @@ public record ModelReward(
         @Doc("Prompt format: chat, plain, or auto (as in its training run, else chat if it has a chat template).")
         Prompting prompts,
 
-        @Later
         @Default("\"{prompt}\"")
         @Doc("Template of the text before the completion, with {prompt} and, for reference-based reward models,"
                 + " {answer}.")
@@ -59,13 +57,11 @@ public record ModelReward(
         @Default("1") @Doc("Number of CPU threads per call.")
         int threads,
 
-        @Later
         @Default("\"\"")
         @Doc("Classifier label to reward, by name or index. Required if there are several.")
         @NameOrIndex
         String label,
 
-        @Later
         @Default("logit")
         @Doc("Score type: logit, probability (a softmax over exclusive labels, else a sigmoid) or log-probability.")
         Output output,
@@ -84,19 +80,16 @@ public record ModelReward(
                 + " product or geometric-mean (of probabilities), or mean-odds.")
         OfSteps ofSteps,
 
-        @Later
         @Default("auto")
         @Doc(
                 "Input of an encoder: pair (the tokenizer's text pair), joined (prompt and completion as one text), completion, or auto (as it was trained, else pair).")
         EncoderInput input,
 
-        @Later
         @Default("false")
         @Doc(
                 "Whether an encoder truncates an input that exceeds its context length, the longer text first, instead of failing. One trained with truncate always does.")
         boolean truncate,
 
-        @Later
         @Default("auto")
         @Doc(
                 "Quantization of the linear layers: nf4, fp4, none, or auto (as the model is declared, stored or trained).")

@@ -19,7 +19,6 @@ import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.data.Scores;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.Check;
-import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.LearnedReward;
 import org.waggle.common.spi.StepContext;
 
@@ -48,7 +47,6 @@ public record DistillationBonus(
         @Default("32") @Doc("Predictor updates per step, each on the targets of all of the step's visits, >= 1.")
         int updates,
 
-        @Later("0")
         @Default("0.99")
         @Doc(
                 "Discount per observation of the intrinsic returns, whose standard deviation divides the bonus, in [0, 1].")

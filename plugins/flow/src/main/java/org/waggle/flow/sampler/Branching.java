@@ -5,7 +5,6 @@ import org.waggle.common.data.Completion;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
-import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.StepContext;
 import org.waggle.flow.denoise.Chain;
 import org.waggle.flow.denoise.Denoising;
@@ -23,8 +22,7 @@ public record Branching(
         @Default("0.7") @Doc("Share of the steps that are trained when the phase begins, in (0, 1].")
         double firstShare,
 
-        @Later("equal-with-last") @Default("noise") @Doc(StepWeights.DOC)
-        StepWeights stepWeights)
+        @Default("noise") @Doc(StepWeights.DOC) StepWeights stepWeights)
         implements DenoisingSampler {
     public Branching {
         DenoisingSampler.check(steps, noise);

@@ -4,7 +4,6 @@ import java.util.List;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
-import org.waggle.common.recipe.Later;
 import org.waggle.flow.denoise.Chain;
 import org.waggle.flow.denoise.Denoising;
 import org.waggle.flow.denoise.Particle;
@@ -26,8 +25,7 @@ public record Sde(
         @Default("false") @Doc("Whether the samples of a group start from the same initial noise.")
         boolean sharedNoise,
 
-        @Later("equal-with-last") @Default("noise") @Doc(StepWeights.DOC)
-        StepWeights stepWeights)
+        @Default("noise") @Doc(StepWeights.DOC) StepWeights stepWeights)
         implements DenoisingSampler {
     public Sde {
         DenoisingSampler.check(steps, noise);

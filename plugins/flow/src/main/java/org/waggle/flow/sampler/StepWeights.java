@@ -15,12 +15,10 @@ public enum StepWeights {
     /** Proportional to each step's standard deviation, with a mean of 1. The last step is not trained. */
     NOISE,
     /** 1 for each step but the last, which is not trained. */
-    EQUAL,
-    /** 1 for each step. */
-    EQUAL_WITH_LAST;
+    EQUAL;
 
     static final String DOC = "Weights of the steps in the loss: in proportion to the standard deviation of"
-            + " their noise, or equal, as in the papers. Only equal-with-last trains the last step, whose noise is"
+            + " their noise, or equal, as in the papers. The last step is not trained, since its noise is"
             + " too small to affect the reward.";
 
     /**
@@ -30,9 +28,8 @@ public enum StepWeights {
      * @param noise returns a step's noise level, as for {@link Chain#noisy}
      */
     double[] of(Chain chain, int first, IntToDoubleFunction noise) {
-        int end = this == EQUAL_WITH_LAST ? chain.steps() : chain.steps() - 1;
         double[] raw = new double[chain.steps()];
-        for (int step = first; step < end; step++) {
+        for (int step = first; step < chain.steps() - 1; step++) {
             raw[step] =
                     this == NOISE ? chain.noisy(step, noise.applyAsDouble(step)).std() : 1;
         }

@@ -15,7 +15,6 @@ import org.waggle.common.data.Moments;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.Softmax;
 import org.waggle.common.failure.Check;
-import org.waggle.common.recipe.Later;
 import org.waggle.flow.denoise.Chain;
 import org.waggle.flow.denoise.Denoising;
 import org.waggle.flow.denoise.Particle;
@@ -56,14 +55,10 @@ public record TreeSampling(
         @Default("false") @Doc("Search for the highest reward (DTS*) instead of sampling the tilted distribution.")
         boolean search,
 
-        @Later @Default("1") @Doc("UCT constant of a search, >= 0. Higher values favor rarely visited nodes.")
-        double exploration,
-
-        @Later("false")
-        @Default("true")
-        @Doc("Whether exploration is in standard deviations of the tree's rewards, so that their scale does not"
-                + " affect a search.")
-        boolean standardize)
+        @Default("1")
+        @Doc(
+                "UCT constant of a search, in standard deviations of the tree's rewards, >= 0. Higher values favor rarely visited nodes.")
+        double exploration)
         implements DenoisingSampler {
     public TreeSampling {
         DenoisingSampler.check(steps, noise);
@@ -156,7 +151,7 @@ public record TreeSampling(
     private List<Node> descent(Node root, Seed seed) {
         List<Node> trail = new ArrayList<>(List.of(root));
         Node node = root;
-        double bonus = exploration * (standardize ? root.rewards.deviation() : 1);
+        double bonus = exploration * root.rewards.deviation();
         while (trail.size() < branchings
                 && node.children.size() >= Math.max(1, width * Math.pow(node.visits(), alpha))) {
             double logVisits = Math.log(node.visits());

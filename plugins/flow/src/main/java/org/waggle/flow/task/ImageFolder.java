@@ -13,7 +13,6 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
 import org.waggle.common.failure.Check;
 import org.waggle.common.recipe.ComponentAlias;
-import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.Resource;
 import org.waggle.executor.task.BadRowAction;
 import org.waggle.executor.task.Epochs;
@@ -38,7 +37,6 @@ public record ImageFolder(
                 "Fraction of the images that is held out, in [0, 1). With the default, a validation or test split is held out instead, and nothing of fewer than 20 images.")
         double heldOut,
 
-        @Later
         @Default("refuse")
         @Doc(
                 "Action for an image that is missing or corrupt, or whose prompt is too long: drop skips it, refuse fails the run.")

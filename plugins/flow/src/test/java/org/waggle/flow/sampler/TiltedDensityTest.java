@@ -71,32 +71,32 @@ class TiltedDensityTest {
 
     @Test
     void dtsSamplesIt() {
-        Sampler sampler = new TreeSampling(STEPS, 1, 64, 3, LAMBDA, 2, 0.8, false, 1, true);
+        Sampler sampler = new TreeSampling(STEPS, 1, 64, 3, LAMBDA, 2, 0.8, false, 1);
 
         assertShare(new ExactRollout(ExactRollout.ddim(), SAMPLES, 1).points(sampler), rightShare(LAMBDA));
     }
 
-    private static double[] searched(double rewardScale, double exploration, boolean standardize) {
+    private static double[] searched(double rewardScale, double exploration) {
         return new ExactRollout(ExactRollout.flow(), 8, 1)
                 .withRewardScale(rewardScale)
-                .points(new TreeSampling(5, 1, 26, 5, LAMBDA, 1, 0.6, true, exploration, standardize));
+                .points(new TreeSampling(5, 1, 26, 5, LAMBDA, 1, 0.6, true, exploration));
     }
 
     @Test
     void aTreeSearchDoesNotDependOnTheRewardsScale() {
-        assertThat(searched(1, 1, true)).isEqualTo(searched(1.0 / 128, 1, true)).isEqualTo(searched(128, 1, true));
+        assertThat(searched(1, 1)).isEqualTo(searched(1.0 / 128, 1)).isEqualTo(searched(128, 1));
     }
 
     @Test
-    void unstandardizedExplorationIsInTheRewardsUnits() {
-        assertThat(searched(1, 1, false)).isEqualTo(searched(128, 128, false)).isNotEqualTo(searched(128, 1, false));
+    void explorationChangesATreeSearch() {
+        assertThat(searched(1, 0)).isNotEqualTo(searched(1, 8));
     }
 
     static List<Sampler> searches() {
         return List.of(
                 new FkSteering(64, LAMBDA, 0, FkSteering.Potential.DIFFERENCE, false, true, "", SETTINGS),
                 new BestOfN(64, "", SETTINGS),
-                new TreeSampling(STEPS, 1, 64, 3, LAMBDA, 2, 0.8, true, 1, true),
+                new TreeSampling(STEPS, 1, 64, 3, LAMBDA, 2, 0.8, true, 1),
                 new NoiseOptimization(8, 50, 1, 0.1, 0));
     }
 

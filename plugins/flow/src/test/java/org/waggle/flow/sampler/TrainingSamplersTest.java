@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.within;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.common.spi.Sampler;
 import org.waggle.flow.denoise.Term;
 
@@ -57,12 +55,11 @@ class TrainingSamplersTest {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({"EQUAL, 4", "EQUAL_WITH_LAST, 5"})
-    void equalWeightsAreOne(StepWeights weights, int trained) {
-        assertThat(sampled(new Sde(5, 1, 0.1, false, weights), 1, 1).terms(0))
+    @Test
+    void equalWeightsAreOne() {
+        assertThat(sampled(new Sde(5, 1, 0.1, false, StepWeights.EQUAL), 1, 1).terms(0))
                 .extracting(Term::weight)
-                .hasSize(trained)
+                .hasSize(4)
                 .containsOnly(1.0);
     }
 

@@ -8,7 +8,6 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.CompletionVerifier;
 import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.executor.reward.AnswerTag;
@@ -23,8 +22,7 @@ public record ReasoningGym(
         @Doc("Whether to score only the content of the last answer tag instead of the whole completion.")
         boolean extractAnswer,
 
-        @Later("score") @Default("zero") @Doc(UnfinishedReasoning.DOC)
-        UnfinishedReasoning unfinishedReasoning)
+        @Default("zero") @Doc(UnfinishedReasoning.DOC) UnfinishedReasoning unfinishedReasoning)
         implements CompletionVerifier {
     private static final GymScorer CONTAINMENT = new Containment();
     private static final Map<String, GymScorer> SCORERS = Map.of(

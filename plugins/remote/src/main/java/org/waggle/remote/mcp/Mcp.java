@@ -9,7 +9,6 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.Check;
-import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Episode;
 import org.waggle.common.spi.Resource;
@@ -43,7 +42,7 @@ public record Mcp(
         @Doc("Timeout of the start and of each call in seconds, instead of engine.component-timeout-seconds.")
         int timeoutSeconds,
 
-        @Later("none") @Default("outages") @Doc(ServerFailures.DOC)
+        @Default("outages") @Doc(ServerFailures.DOC)
         ServerFailures serverFailures)
         implements Environment {
     /** Requires exactly one of a command and a URL. */

@@ -13,7 +13,6 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Episode;
 import org.waggle.executor.http.Service;
@@ -53,11 +52,10 @@ public record OpenEnv(
         int queueSeconds,
 
         @Default("true")
-        @Later("false")
         @Doc("Whether the policy is offered the tools of an MCP environment. It is not if action-field is set.")
         boolean offerTools,
 
-        @Later("none") @Default("outages") @Doc(ServerFailures.DOC)
+        @Default("outages") @Doc(ServerFailures.DOC)
         ServerFailures serverFailures)
         implements Environment {
     /** Exclusive upper bound of the seeds sent to the server, low enough for any random number generator. */

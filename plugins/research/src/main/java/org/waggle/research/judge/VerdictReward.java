@@ -9,7 +9,6 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.CompletionVerifier;
 import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.executor.reward.judge.GenerationResponse;
@@ -31,8 +30,7 @@ public record VerdictReward(
         @Doc("The judge's verdict format. auto takes it from the phase's task, an earlier phase or the recipe.")
         VerdictForm form,
 
-        @Later("score") @Default("zero") @Doc(UnfinishedReasoning.DOC)
-        UnfinishedReasoning unfinishedReasoning)
+        @Default("zero") @Doc(UnfinishedReasoning.DOC) UnfinishedReasoning unfinishedReasoning)
         implements CompletionVerifier {
 
     @Override

@@ -9,7 +9,6 @@ import org.waggle.common.data.Completion;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
-import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.CompletionVerifier;
 import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 
@@ -20,8 +19,8 @@ import org.waggle.common.spi.Verifier.UnfinishedReasoning;
  */
 @Doc("Format reward: 1 if the completion ends with its only <answer> block, which contains its only \\boxed, else 0.")
 public record SingleAnswer(
-        @Later("score") @Default("zero") @Doc(UnfinishedReasoning.DOC)
-        UnfinishedReasoning unfinishedReasoning) implements CompletionVerifier {
+        @Default("zero") @Doc(UnfinishedReasoning.DOC) UnfinishedReasoning unfinishedReasoning)
+        implements CompletionVerifier {
     private static final List<String> MARKERS = List.of("<answer>", "\\boxed", "</answer>");
     private static final Pattern MARKER =
             Pattern.compile(MARKERS.stream().map(Pattern::quote).collect(Collectors.joining("|")));

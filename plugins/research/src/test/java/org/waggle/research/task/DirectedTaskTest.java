@@ -35,7 +35,7 @@ class DirectedTaskTest {
         Problem problem = task(30, 30).problem(SEED, Split.TRAIN, 0);
         assertThat(problem.prompt())
                 .isEqualTo(SUMS.problem(SEED, Split.TRAIN, 0).prompt() + " correct*87 + brief*50");
-        double[] rewards = new DirectionalSum(false)
+        double[] rewards = new DirectionalSum()
                 .compose(
                         Examples.group(problem, "a", "b"),
                         new TreeMap<>(Map.of(
@@ -62,7 +62,7 @@ class DirectedTaskTest {
 
     @Test
     void problemsWithoutADirectionAreRefused() {
-        assertThatThrownBy(() -> new DirectionalSum(false)
+        assertThatThrownBy(() -> new DirectionalSum()
                         .compose(
                                 Examples.group(Examples.PROBLEM, "a"),
                                 new TreeMap<>(Map.of("correct", Scores.of(1))),
@@ -85,9 +85,7 @@ class DirectedTaskTest {
         Group group = Examples.group(task(90, 90).problem(SEED, Split.TRAIN, 0), "", " ", "ab", "abc");
         SortedMap<String, Scores> channels = new TreeMap<>(Map.of("brief", Scores.of(0, -1, -2, -3)));
 
-        assertThat(new DirectionalSum(false).compose(group, channels, Examples.CONTEXT))
+        assertThat(new DirectionalSum().compose(group, channels, Examples.CONTEXT))
                 .containsExactly(-4, -4, -2, -3);
-        assertThat(new DirectionalSum(true).compose(group, channels, Examples.CONTEXT))
-                .containsExactly(0, -1, -2, -3);
     }
 }

@@ -13,7 +13,6 @@ import org.waggle.common.data.Origin;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.Generator;
 import org.waggle.common.spi.Sampler;
 import org.waggle.common.spi.Sampler.Request;
@@ -40,7 +39,6 @@ public record Prefixes(
 
         @Default("{}") @Doc(GuidedSampler.SETTINGS) SamplingSettings settings,
 
-        @Later
         @Default("false")
         @Doc(
                 "Whether the phase trains only the input embeddings of the prefixes' tokens, and any value head. Use reserved tokens, each once.")

@@ -13,7 +13,6 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.data.StopReason;
 import org.waggle.common.data.TokenTrace;
 import org.waggle.common.failure.Check;
-import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.DecodingSession.Bias;
 import org.waggle.common.spi.Sampler.Rollout;
 import org.waggle.search.branch.Branches;
@@ -33,7 +32,6 @@ public record SelfEvaluationExamples(
         @Default("0.5") @Doc("Share of the completions that are cut at a random token, in [0, 1].")
         double truncated,
 
-        @Later("-1e300")
         @Default("1")
         @Doc("A completion is imitated if it beats the second sample, or ties with at least this reward. Set it to"
                 + " the reward of a correct answer.")

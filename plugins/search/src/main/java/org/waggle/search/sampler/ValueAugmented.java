@@ -6,7 +6,6 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.data.Moments;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.failure.Check;
-import org.waggle.common.recipe.FormerDefault;
 import org.waggle.common.spi.DecodingSession.Bias;
 import org.waggle.common.spi.Sampler.Rollout;
 import org.waggle.search.branch.Branch;
@@ -22,7 +21,6 @@ import org.waggle.search.branch.SearchBatch;
 @Doc("Shifts the logits of the most likely tokens by the reward that a value model predicts after each (VAS).")
 public record ValueAugmented(
         @Default("30")
-        @FormerDefault("3")
         @Doc("Weight of the value; 0 is plain sampling. The default suits values in [0, 1], as a value model gives.")
         double beta,
 

@@ -16,7 +16,6 @@ import org.waggle.common.data.StopReason;
 import org.waggle.common.data.TrainingSequence;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.recipe.Later;
 import org.waggle.common.recipe.Quantization;
 import org.waggle.common.spi.Resource;
 import org.waggle.common.spi.StepContext;
@@ -47,7 +46,6 @@ public record ValueReward(
         @Default("1") @Doc("Number of CPU threads per call.")
         int threads,
 
-        @Later
         @Default("auto")
         @Doc(
                 "Quantization of the linear layers: nf4, fp4, none, or auto (as the model is declared, stored or trained).")

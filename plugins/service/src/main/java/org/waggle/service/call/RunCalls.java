@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.waggle.common.checkpoint.CheckpointStore;
 import org.waggle.common.checkpoint.Manifest;
 import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.checkpoint.StoredRun;
 import org.waggle.common.recipe.yaml.RecipeKeys;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.RunWarning;
@@ -20,6 +21,7 @@ import org.waggle.driver.run.resolve.EnvironmentSpec;
 import org.waggle.driver.table.ModelWarnings;
 import org.waggle.driver.table.RunTables;
 import org.waggle.driver.table.TableTraining;
+import org.waggle.driver.train.phase.PhasePlugin;
 import org.waggle.driver.train.store.RolloutReader;
 import org.waggle.driver.train.store.RolloutTable;
 import org.waggle.executor.model.RunFolders;
@@ -103,7 +105,7 @@ record RunCalls(Caller caller) {
 
     /** Returns the values of a run's recipe by dotted key, without secrets. */
     Map<String, String> recipeKeys(String run) {
-        return RecipeKeys.of(run, folder(run).readRecipe(caller.storage()));
+        return RecipeKeys.of(run, new StoredRun(caller.storage(), folder(run)).text(PhasePlugin.components()));
     }
 
     boolean hasEnvironment(String run) {

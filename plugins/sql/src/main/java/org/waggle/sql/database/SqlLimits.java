@@ -4,15 +4,13 @@ import java.io.Serializable;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
-import org.waggle.common.recipe.FormerDefault;
-import org.waggle.common.recipe.Later;
 
 @Doc("Limits on SQL tables and queries. A query that exceeds one returns an error.")
 public record SqlLimits(
         @Default("1000000") @Doc("Maximum rows of a Spark table, >= 1. A larger table is refused at the start.")
         int maxTableRows,
 
-        @Default("100000") @FormerDefault("10000") @Doc("Maximum rows of a query's result, >= 1.")
+        @Default("100000") @Doc("Maximum rows of a query's result, >= 1.")
         int maxResultRows,
 
         @Default("10") @Doc("Time limit of a query in seconds, > 0.")
@@ -22,7 +20,7 @@ public record SqlLimits(
         @Doc("Memory limit of a DuckDB or SQLite query in MiB, >= 16. An executor runs up to four at once.")
         int memoryMib,
 
-        @Later @Default("4") @Doc("Maximum connections from one executor to the database at url, >= 1.")
+        @Default("4") @Doc("Maximum connections from one executor to the database at url, >= 1.")
         int maxConnections)
         implements Serializable {
     /** The defaults. */

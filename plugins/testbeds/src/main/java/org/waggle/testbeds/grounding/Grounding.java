@@ -9,7 +9,6 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.CompletionVerifier;
 import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.executor.image.ImageGrid;
@@ -38,10 +37,8 @@ public record Grounding(
         @Default("0.125") @Doc("Weight of the edge proximity term, >= 0.")
         double edges,
 
-        @Later("score") @Default("zero") @Doc(UnfinishedReasoning.DOC)
-        UnfinishedReasoning unfinishedReasoning,
+        @Default("zero") @Doc(UnfinishedReasoning.DOC) UnfinishedReasoning unfinishedReasoning,
 
-        @Later
         @Default("model")
         @Doc("Units of a completion's box on an image: model (resized pixels for Qwen2.5-VL, 0 to 1000 for Qwen3-VL"
                 + " and Qwen3.5, else the image's pixels), or answer (those of the ground truth).")

@@ -7,7 +7,6 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Reasoning;
-import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.CompletionVerifier;
 import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 
@@ -18,18 +17,13 @@ import org.waggle.common.spi.Verifier.UnfinishedReasoning;
  * <p>Paper: the dense reward of Light-IF (arXiv:2508.03178). It weights constraints from 0.05 to 0.2 without explaining
  * the choice. Here the weights are equal and sum to 1.
  */
-@Doc("Returns the fraction of satisfied constraints from the constraints column, such as starts-with a.")
+@Doc(
+        "Returns the fraction of satisfied constraints from the constraints column, such as starts-with a. A blank answer scores 0.")
 public record InstructionFollowing(
         @Default("true") @Doc("Whether to give partial credit; false requires all constraints.")
         boolean partialCredit,
 
-        @Later("true")
-        @Default("false")
-        @Doc("Whether a blank answer can satisfy constraints such as without a; if false, it scores 0.")
-        boolean allowEmpty,
-
-        @Later("score") @Default("zero") @Doc(UnfinishedReasoning.DOC)
-        UnfinishedReasoning unfinishedReasoning)
+        @Default("zero") @Doc(UnfinishedReasoning.DOC) UnfinishedReasoning unfinishedReasoning)
         implements CompletionVerifier {
 
     @Override
@@ -41,7 +35,7 @@ public record InstructionFollowing(
     public double verify(Problem problem, Completion completion) {
         String reply = Reasoning.after(completion.text()).strip();
         List<Constraint> constraints = Constraint.of(problem);
-        if (reply.isEmpty() && !allowEmpty) {
+        if (reply.isEmpty()) {
             return 0;
         }
         long met = constraints.stream()

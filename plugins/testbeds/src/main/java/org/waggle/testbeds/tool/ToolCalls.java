@@ -14,7 +14,6 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.Scores;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.StepContext;
 import org.waggle.common.spi.Verifier;
 import org.waggle.common.spi.Verifier.UnfinishedReasoning;
@@ -50,8 +49,7 @@ public record ToolCalls(
         @Default("false") @Doc("Whether the completion must start with a think block.")
         boolean think,
 
-        @Later("score") @Default("zero") @Doc(UnfinishedReasoning.DOC)
-        UnfinishedReasoning unfinishedReasoning)
+        @Default("zero") @Doc(UnfinishedReasoning.DOC) UnfinishedReasoning unfinishedReasoning)
         implements Verifier {
     private static final List<String> TAGS = List.of(SyntheticCall.TAG, "response");
     private static final Pattern BETWEEN_CALLS = Pattern.compile("</%1$s>\\s*+<%1$s>".formatted(SyntheticCall.TAG));

@@ -14,7 +14,7 @@ import org.waggle.executor.reward.Judged;
 class InstructionFollowingTest {
     private static double score(boolean partialCredit, String constraints, String reply) {
         Problem problem = new Problem("p1", "", "", Map.of("constraints", constraints));
-        return Judged.by(new InstructionFollowing(partialCredit, false, UnfinishedReasoning.ZERO), problem, reply);
+        return Judged.by(new InstructionFollowing(partialCredit, UnfinishedReasoning.ZERO), problem, reply);
     }
 
     @Test
@@ -58,9 +58,6 @@ class InstructionFollowingTest {
     void aBlankAnswerMeetsNoConstraint() {
         assertThat(score(true, "without b", "")).isZero();
         assertThat(score(true, "without b", "<think>a</think> ")).isZero();
-        Problem problem = new Problem("p1", "", "", Map.of("constraints", "without b"));
-        assertThat(Judged.by(new InstructionFollowing(true, true, UnfinishedReasoning.ZERO), problem, ""))
-                .isEqualTo(1);
     }
 
     @Test

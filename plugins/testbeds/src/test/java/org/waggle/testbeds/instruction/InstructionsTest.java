@@ -14,8 +14,7 @@ import org.waggle.executor.reward.Judged;
 
 class InstructionsTest {
     private static final Seed SEED = new Seed(4);
-    private static final InstructionFollowing ALL_MET =
-            new InstructionFollowing(false, false, UnfinishedReasoning.ZERO);
+    private static final InstructionFollowing ALL_MET = new InstructionFollowing(false, UnfinishedReasoning.ZERO);
 
     private static Instructions task(int constraints, String letters, int maxLength) {
         return new Instructions(constraints, letters, maxLength, "{constraints}", 0, 1, 0.1);

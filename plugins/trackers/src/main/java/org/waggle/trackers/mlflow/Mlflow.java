@@ -4,7 +4,6 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.Secrets;
-import org.waggle.common.recipe.FormerDefault;
 import org.waggle.common.spi.TrackedRun;
 import org.waggle.common.spi.Tracker;
 import org.waggle.common.spi.TrackingSession;
@@ -22,10 +21,10 @@ public record Mlflow(
                 "Name of the experiment, which is created if necessary; empty uses the driver's MLFLOW_EXPERIMENT_NAME or MLFLOW_EXPERIMENT_ID, else the recipe's name.")
         String experiment,
 
-        @Default("false") @FormerDefault("true") @Doc("Whether to log some prompts, completions, answers and rewards.")
+        @Default("false") @Doc("Whether to log some prompts, completions, answers and rewards.")
         boolean samples,
 
-        @Default("false") @FormerDefault("true") @Doc("Whether to upload the model at the end of the run.")
+        @Default("false") @Doc("Whether to upload the model at the end of the run.")
         boolean model)
         implements Tracker {
     public Mlflow {

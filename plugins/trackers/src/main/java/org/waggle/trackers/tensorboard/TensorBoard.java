@@ -2,7 +2,6 @@ package org.waggle.trackers.tensorboard;
 
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
-import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.TrackedRun;
 import org.waggle.common.spi.Tracker;
 import org.waggle.common.spi.TrackingSession;
@@ -13,7 +12,7 @@ import org.waggle.common.spi.TrackingSession;
  */
 @Doc("Writes TensorBoard event files into the run folder: all metrics and the recipe.")
 public record TensorBoard(
-        @Later("true") @Default("false") @Doc("Whether to log some prompts, completions, answers and rewards.")
+        @Default("false") @Doc("Whether to log some prompts, completions, answers and rewards.")
         boolean samples)
         implements Tracker {
     @Override

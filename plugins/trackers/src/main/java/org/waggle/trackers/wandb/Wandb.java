@@ -4,7 +4,6 @@ import java.util.Map;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.recipe.FormerDefault;
 import org.waggle.common.spi.TrackedRun;
 import org.waggle.common.spi.Tracker;
 import org.waggle.common.spi.TrackingSession;
@@ -21,7 +20,7 @@ public record Wandb(
         @Default("\"\"") @Doc("The name in W&B; empty uses the driver's WANDB_NAME, else the name of Waggle's run.")
         String name,
 
-        @Default("false") @FormerDefault("true") @Doc("Whether to log some prompts, completions, answers and rewards.")
+        @Default("false") @Doc("Whether to log some prompts, completions, answers and rewards.")
         boolean samples)
         implements Tracker {
     @Override

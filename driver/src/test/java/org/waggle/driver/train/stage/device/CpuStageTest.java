@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.Precision;
-import org.waggle.common.recipe.DecodingPrecision;
 import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.GradientCheckpointing;
 import org.waggle.common.recipe.GradientTransport;
@@ -32,7 +31,6 @@ class CpuStageTest {
                 16,
                 precision,
                 true,
-                DecodingPrecision.EXACT,
                 1,
                 PlacementRecipe.AUTO,
                 "2");

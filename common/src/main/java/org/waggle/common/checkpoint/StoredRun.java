@@ -1,0 +1,77 @@
+package org.waggle.common.checkpoint;
+
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.hadoop.fs.Path;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.migration.RecipeMigration;
+import org.waggle.common.recipe.migration.StoredFormat;
+import org.waggle.common.recipe.resolve.BegunRun;
+import org.waggle.common.recipe.resolve.RecipeReader;
+import org.waggle.common.recipe.yaml.RecipeSchema;
+import org.waggle.common.recipe.yaml.RecipeSecrets;
+import org.waggle.common.spi.ComponentRegistry;
+import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.Log;
+
+/**
+ * Opens a run of any release up to this one. Reading migrates in memory, and only {@link #migrate} writes. Checkpoints
+ * are never rewritten, because of their checksums. Each method throws a {@code RunException} for a later format.
+ */
+public record StoredRun(Storage storage, RunFolder folder) {
+    /** Returns the recipe of a training run, with overrides as {@code PATH=VALUE}. */
+    public Recipe recipe(ComponentRegistry components, List<String> overrides) {
+        return new RecipeReader(components).read(source(), folder.readRecipe(storage), overrides);
+    }
+
+    /** Returns the text of the recipe in today's format. */
+    public String text(ComponentRegistry components) {
+        return new RecipeMigration(new RecipeSchema(components)).text(source(), folder.readRecipe(storage));
+    }
+
+    /** Returns the recipe as its user gave it; empty if the run did not store that. */
+    public Optional<String> given() {
+        return read(folder.rawRecipe());
+    }
+
+    /** Returns what a recipe needs to continue the run. For a tuned run, that is its recipe before the trials. */
+    public BegunRun begun(boolean isOfSeries, Log log) {
+        String recipe = read(folder.untunedRecipe()).orElseGet(() -> folder.readRecipe(storage));
+        return new BegunRun(source(), recipe, given(), isOfSeries, log);
+    }
+
+    /**
+     * Rewrites a recipe of an earlier format, and keeps the original beside it. The caller must hold the run's lease.
+     *
+     * @param log receives a note for each behavior that the run cannot keep
+     */
+    public void migrate(ComponentRegistry components, Log log) {
+        if (!storage.exists(folder.recipe()) || StoredFormat.isCurrent(folder.readRecipe(storage))) {
+            return;
+        }
+        Set<String> notes = new LinkedHashSet<>();
+        String current = new RecipeMigration(new RecipeSchema(components), notes::add)
+                .text(source(), folder.readRecipe(storage));
+        notes.forEach(log::note);
+        if (!storage.exists(folder.originalRecipe())) {
+            RecipeSecrets.store(
+                    storage, folder.originalRecipe(), read(folder.recipe()).orElseThrow());
+        }
+        folder.writeRecipe(storage, current);
+    }
+
+    private String source() {
+        return folder.recipe().toString();
+    }
+
+    private Optional<String> read(Path file) {
+        return Optional.of(file).filter(storage::exists).map(storage::read).map(StoredRun::decoded);
+    }
+
+    private static String decoded(byte[] bytes) {
+        return new String(bytes, StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,49 @@
+package org.waggle.common.recipe.migration;
+
+import java.util.OptionalInt;
+import java.util.regex.Pattern;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.yaml.RecipeWriter;
+
+/** The format number of a stored recipe, which stands for its whole run. Recipes without one have format 0. */
+public final class StoredFormat {
+    private static final Pattern LINE = Pattern.compile("(?m)^%s: (\\d{1,9})$".formatted(RecipeWriter.FORMAT_KEY));
+
+    private StoredFormat() {}
+
+    /**
+     * Returns the text of a stored recipe with its format stated, by which every reader of recipes knows to migrate it.
+     *
+     * @param source name of the file, for messages
+     * @throws RunException if a later release wrote it
+     */
+    public static String stated(String source, String yaml) {
+        OptionalInt format = of(yaml);
+        format.ifPresent(number -> requireKnown(source, number));
+        // At the end, so that messages give the lines of the file.
+        return format.isPresent()
+                ? yaml
+                : "%s%s%s: 0\n".formatted(yaml, yaml.endsWith("\n") ? "" : "\n", RecipeWriter.FORMAT_KEY);
+    }
+
+    /** Returns whether a stored recipe has today's format. */
+    public static boolean isCurrent(String yaml) {
+        return of(yaml).orElse(0) == RecipeWriter.FORMAT;
+    }
+
+    private static OptionalInt of(String yaml) {
+        return LINE.matcher(yaml)
+                .results()
+                .mapToInt(line -> Integer.parseInt(line.group(1)))
+                .findFirst();
+    }
+
+    static void requireKnown(String source, int format) {
+        if (format > RecipeWriter.FORMAT) {
+            throw RunException.input(
+                    "Cannot read %s: a later release of Waggle wrote it, in format %d, and this one reads up to %d"
+                            + " (upgrade Waggle)",
+                    source, format, RecipeWriter.FORMAT);
+        }
+    }
+}
