@@ -96,8 +96,7 @@ def overrides(run: Folder, plan: Plan) -> list[str]:
     if any(key.startswith("trackers") for key in plan.args.recipe_settings or {}):
         return []
     stored = call(any_session(), "runs.recipeKeys", run.uri)
-    # Earlier releases stored TensorBoard by its name alone.
-    trackers = {match[1]: value for key, value in stored.items() if (match := re.fullmatch(r"trackers\.(\d+)(\.type)?", key))}
+    trackers = {match[1]: value for key, value in stored.items() if (match := re.fullmatch(r"trackers\.(\d+)\.type", key))}
     return [
         f"trackers[{index}].{key}={json.dumps(value)}"
         for index, tracker in trackers.items()

@@ -94,10 +94,11 @@ class AdviceIT {
                 .endsWith("/run 'YOUR PROMPT'");
     }
 
-    /** Stating the defaults of release 0.2.0 stores the recipe that it did. */
+    /** Stating the defaults of release 0.2.0 stores the recipe that it did, but its user had not stated them. */
     @Test
     void aBegunRunKeepsTheLearningRateAndWarmUpOfItsRelease() throws IOException {
         trained(command(400, "--steps=2", "--learning-rate=2e-5", "--warmup-steps=10"));
+        Files.delete(folder.resolve("run/given.yaml"));
 
         assertThat(trained(command(400, "--steps=2", "--resume=auto"))).contains("Already finished");
     }

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,6 +46,10 @@ class ReleasedRunsIT {
         return stored("in-.*");
     }
 
+    static List<String> tunedRuns() throws IOException {
+        return stored("among-trials");
+    }
+
     static List<String> series() throws IOException {
         return stored("series");
     }
@@ -54,28 +59,65 @@ class ReleasedRunsIT {
     void aStoppedRunEndsAsItDidInItsReleaseAndKeepsItsHistory(String name) throws IOException {
         RunFiles run = new RunFiles(copyWithInputs(name));
         Path start = lastWeights(new RunFiles(RELEASED.resolve(name)));
+        String recipe = Files.readString(run.root().resolve("recipe.yaml"));
         List<MetricsLine> metrics = run.metrics();
         List<String> rollouts = Files.exists(run.root().resolve("rollouts")) ? run.rollouts() : List.of();
 
         succeed("train", "--resume", run.root().toString());
 
         assertEndsAs(run.root().resolveSibling("finished"), run, start);
+        assertThat(run.root().resolve("recipe.yaml")).content().startsWith("format: 1\n");
+        assertThat(run.root().resolve("recipe.original.yaml")).hasContent(recipe);
         assertThat(run.metrics()).startsWith(metrics.toArray(MetricsLine[]::new));
         assertThat(run.rollouts()).containsAll(rollouts);
         assertEveryRolloutCanBeQueried(run);
         assertAuditAndReportSucceed(run);
     }
 
-    /** A restarted job reads its recipe again, and this version's defaults must not take the place of the run's. */
+    /**
+     * A restarted job reads its recipe again, and this version's defaults must not take the place of the run's. A
+     * stated default makes it another text than the one that the run has stored.
+     */
     @ParameterizedTest
     @MethodSource("stoppedRuns")
     void aJobThatIsStartedAgainWithItsRecipeKeepsTheDefaultsOfItsRelease(String name) throws IOException {
         Path run = copyWithInputs(name);
 
-        succeed("train", run.resolveSibling("recipe.yaml").toString(), "--resume", "auto", "--run", run.toString());
+        succeed("train", run.resolveSibling("recipe.yaml").toString(), "--seed=1", "--resume=auto", "--run=" + run);
 
         assertEndsAs(
                 run.resolveSibling("finished"), new RunFiles(run), lastWeights(new RunFiles(RELEASED.resolve(name))));
+    }
+
+    @ParameterizedTest
+    @MethodSource("tunedRuns")
+    void aTunedRunEndsAsItDidInItsReleaseWithoutRepeatingWhatItsTrialsShare(String name) throws IOException {
+        Path run = copyWithInputs(name);
+
+        String printed = succeed("train", "--resume", run.toString());
+
+        assertEndsAs(run.resolveSibling("finished"), new RunFiles(run), RELEASED.resolve("model/model.safetensors"));
+        assertThat(printed).contains("tuning chose").doesNotContainPattern("step \\d+/\\d+ sft");
+        assertAuditAndReportSucceed(new RunFiles(run));
+    }
+
+    @Test
+    void readingARunChangesNoRecipeAndALaterFormatIsRefused() throws IOException {
+        Path run = copyWithInputs("02a8374f/in-grpo");
+        String recipe = Files.readString(run.resolve("recipe.yaml"));
+
+        succeed("check", run.resolve("recipe.yaml").toString());
+        assertAuditAndReportSucceed(new RunFiles(run));
+        assertThat(run.resolve("recipe.yaml")).hasContent(recipe);
+
+        Files.writeString(run.resolve("recipe.yaml"), "format: 99\n" + recipe);
+        for (Waggle.Outcome refused : List.of(
+                Waggle.spark(SharedSpark.MASTER, "train", "--resume", run.toString()),
+                Waggle.run("generate", run.toString(), "1+1="),
+                Waggle.run("report", run.toString()))) {
+            assertThat(refused.code()).isEqualTo(2);
+            assertThat(refused.err()).contains("a later release of Waggle wrote it, in format 99", "upgrade Waggle");
+        }
     }
 
     @ParameterizedTest
@@ -166,6 +208,7 @@ class ReleasedRunsIT {
     /** Copies the model, the data and the folder of a release, and returns the copy of {@code COMMIT/RUN}. */
     private Path copyWithInputs(String name) throws IOException {
         copy("model");
+        copy("chat-model");
         copy("sums");
         copy(Path.of(name).getName(0).toString());
         return folder.resolve(name);

@@ -134,7 +134,7 @@ class SeriesIT {
         assertThat(outcome.out().lines()).as(outcome.err()).last().asString().startsWith(says);
     }
 
-    /** Stating the defaults of release 0.2.0 stores the recipe that it did. */
+    /** Stating the defaults of release 0.2.0 stores the recipe that it did. Its series had no given.yaml. */
     @Test
     void aBegunSeriesKeepsTheLearningRateAndWarmUpOfItsRelease() throws IOException {
         String model = "--set=models.policy="
@@ -142,6 +142,7 @@ class SeriesIT {
         String phases = "--set=phases=[{type: sft, steps: 2, batch-size: 8}]";
         arrive(1);
         night(model, phases, "--set=phases.sft.optimizer={learning-rate: 2e-5, schedule: {warm-up: 10}}");
+        Files.delete(run(1).root().resolve("given.yaml"));
         arrive(2);
         night(model, phases);
         Path other = folder.resolve("other");
@@ -151,6 +152,18 @@ class SeriesIT {
         assertThat(other.resolve("runs/000001/recipe.yaml"))
                 .content()
                 .contains("learning-rate: 0.00045", "warm-up: up to 10");
+    }
+
+    @Test
+    void aKeyThatIsRemovedFromASeriesReturnsToItsDefault() throws IOException {
+        String phases = "--set=phases=[{type: sft, steps: 2, batch-size: 8}]";
+        arrive(1);
+        night(phases, "--set=phases.sft.optimizer.weight-decay=0.25");
+        arrive(2);
+        night(phases);
+
+        assertThat(run(1).root().resolve("recipe.yaml")).content().contains("weight-decay: 0.25\n");
+        assertThat(run(2).root().resolve("recipe.yaml")).content().contains("weight-decay: 0\n", "seed: 2\n");
     }
 
     @Test

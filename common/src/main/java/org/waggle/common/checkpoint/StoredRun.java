@@ -6,16 +6,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.hadoop.fs.Path;
+import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.migration.RecipeMigration;
 import org.waggle.common.recipe.migration.StoredFormat;
+import org.waggle.common.recipe.resolve.AttemptKeys;
 import org.waggle.common.recipe.resolve.BegunRun;
 import org.waggle.common.recipe.resolve.RecipeReader;
+import org.waggle.common.recipe.resolve.StoredPrompts;
 import org.waggle.common.recipe.yaml.RecipeSchema;
 import org.waggle.common.recipe.yaml.RecipeSecrets;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Log;
+import org.waggle.common.weights.WeightFiles;
 
 /**
  * Opens a run of any release up to this one. Reading migrates in memory, and only {@link #migrate} writes. Checkpoints
@@ -30,6 +34,12 @@ public record StoredRun(Storage storage, RunFolder folder) {
     /** Returns the text of the recipe in today's format. */
     public String text(ComponentRegistry components) {
         return new RecipeMigration(new RecipeSchema(components)).text(source(), folder.readRecipe(storage));
+    }
+
+    /** Returns whether a text is a copy of the run's recipe, from before or after its migration. */
+    public boolean hasRecipe(ComponentRegistry components, String source, String yaml) {
+        return AttemptKeys.equalOtherwise(
+                new RecipeMigration(new RecipeSchema(components)).text(source, yaml), text(components));
     }
 
     /** Returns the recipe as its user gave it; empty if the run did not store that. */
@@ -61,6 +71,42 @@ public record StoredRun(Storage storage, RunFolder folder) {
                     storage, folder.originalRecipe(), read(folder.recipe()).orElseThrow());
         }
         folder.writeRecipe(storage, current);
+    }
+
+    /** Returns whether the run can end a part after a step. Earlier releases had fewer parts, and so no checkpoint there. */
+    public boolean canEndPartAt(int step) {
+        return step >= checkpoints().latest().map(Manifest::step).orElse(0)
+                || storage.exists(checkpoints().folder(step));
+    }
+
+    /** Returns whether a run has finished, if its release did not record its state. */
+    public boolean hasFinishedUnrecorded(boolean hasLastStep) {
+        return storage.exists(folder.report())
+                && (hasLastStep
+                        || checkpoints().latest().stream()
+                                .anyMatch(latest ->
+                                        !latest.state().path("stopped_early").isEmpty()));
+    }
+
+    /**
+     * Returns the prompt settings of a model whose checkpoint has none, since earlier releases stored them only in the
+     * recipe. Their classifiers were never scored with them.
+     */
+    public Optional<PromptRecipe> prompts(String model, boolean isClassifier) {
+        return isClassifier
+                ? Optional.empty()
+                : StoredPrompts.ofRun(Storage.shown(folder.recipe()), folder.readPublicRecipe(storage), model);
+    }
+
+    /** Returns the critic's file of a model folder, which need not exist. Earlier releases put it beside the model. */
+    public static Path critic(Storage storage, Path model) {
+        Path file = new Path(model, WeightFiles.CRITIC);
+        Path beside = new Path(model, file.getName());
+        return !storage.exists(file) && storage.exists(beside) ? beside : file;
+    }
+
+    private CheckpointStore checkpoints() {
+        return new CheckpointStore(storage, folder.checkpoints());
     }
 
     private String source() {

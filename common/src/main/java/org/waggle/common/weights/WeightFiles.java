@@ -271,13 +271,4 @@ public final class WeightFiles implements Closeable {
         }
         throw RunException.input("Cannot read %s: it has no %s", index, WEIGHT_MAP);
     }
-
-    /**
-     * Returns the critic's file of a model folder, which need not exist. Older checkpoints have it beside the model.
-     */
-    public static Path critic(Storage storage, Path folder) {
-        Path file = new Path(folder, CRITIC);
-        Path beside = new Path(folder, file.getName());
-        return !storage.exists(file) && storage.exists(beside) ? beside : file;
-    }
 }

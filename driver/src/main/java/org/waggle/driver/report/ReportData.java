@@ -16,7 +16,7 @@ import org.waggle.driver.observe.metrics.MetricsLine;
  * @param bestStep the step of that checkpoint, if it is an earlier one than the latest
  * @param lines metrics in the order they were written
  * @param warnings the run's stored warnings
- * @param previews sorted by step; runs from earlier releases have none
+ * @param previews sorted by step
  * @param trials those of a tuned run
  * @param group a training group, if the run has rollouts
  */

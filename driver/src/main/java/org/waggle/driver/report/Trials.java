@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.migration.StoredJson;
 import org.waggle.common.storage.Json;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.observe.metrics.MetricsLine;
@@ -72,11 +73,7 @@ public record Trials(
                 return Optional.empty();
             }
             JsonNode stored = Json.parse(storage.read(folder.tuning()));
-            // Earlier releases had no versions.
-            if (stored instanceof ObjectNode keys) {
-                keys.putIfAbsent("code_version", keys.numberNode(0));
-            }
-            return Optional.of(Json.as(stored, Trials.class));
+            return Optional.of(Json.as(StoredJson.TRIALS.migrated(stored), Trials.class));
         } catch (IOException e) {
             throw RunException.input(
                     "Cannot read %s: it is corrupt (delete it; a run that has chosen no trial yet then tries them again)",

@@ -217,9 +217,7 @@ public final class TrainingRun {
     }
 
     private Finished attemptParts(Lease lease, CheckpointStore store, Instant start, Trackers trackers) {
-        // Earlier releases split runs into fewer parts, so some part boundaries lack a checkpoint.
-        List<RunPart> parts =
-                RunPart.of(recipe, store::folder, step -> step >= newest(store) || storage.exists(store.folder(step)));
+        List<RunPart> parts = RunPart.of(recipe, store::folder, new StoredRun(storage, folder)::canEndPartAt);
         Set<Integer> lasting = parts.stream().map(RunPart::to).collect(Collectors.toSet());
         // A failed attempt may have left the stop signal deferred for work that is now abandoned.
         stop.release();

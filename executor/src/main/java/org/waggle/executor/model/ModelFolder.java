@@ -11,6 +11,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.checkpoint.StoredRun;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.AdapterRecipe;
@@ -232,7 +233,7 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
         Model model = model(name, prompts);
         model.spec().requireDecoder();
         Model opened = model.withValues(head);
-        if (head.values() == 0 || !storage.exists(WeightFiles.critic(storage, folder))) {
+        if (head.values() == 0 || !storage.exists(StoredRun.critic(storage, folder))) {
             return opened;
         }
         StoredWeights critic =

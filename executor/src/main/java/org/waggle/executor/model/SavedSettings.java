@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
+import org.waggle.common.checkpoint.StoredRun;
 import org.waggle.common.data.Precision;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
@@ -70,8 +71,9 @@ public record SavedSettings(Storage storage, Path folder) {
     /** Returns the prompt settings that the model was trained with; for a published model, its chat template. */
     public PromptRecipe prompts(ModelSpec spec) {
         return storedPrompts()
-                // Reward models of earlier releases keep the input that they have always been scored on.
-                .or(() -> spec.isClassifier() ? Optional.empty() : promptsOfRun())
+                .or(() -> new ModelFolder(storage, folder)
+                        .run()
+                        .flatMap(run -> new StoredRun(storage, run).prompts(folder.getName(), spec.isClassifier())))
                 .orElseGet(() -> implied(spec));
     }
 
@@ -84,17 +86,6 @@ public record SavedSettings(Storage storage, Path folder) {
 
     private Optional<PromptRecipe> storedPrompts() {
         return text(PROMPTS_FILE).map(yaml -> StoredPrompts.read(shown(PROMPTS_FILE), yaml));
-    }
-
-    /**
-     * Reads the prompt settings from the recipe of this checkpoint's run, the only place where earlier releases stored
-     * them.
-     */
-    private Optional<PromptRecipe> promptsOfRun() {
-        return new ModelFolder(storage, folder)
-                .run()
-                .flatMap(run -> StoredPrompts.ofRun(
-                        Storage.shown(run.recipe()), run.readPublicRecipe(storage), folder.getName()));
     }
 
     private static PromptRecipe implied(ModelSpec spec) {

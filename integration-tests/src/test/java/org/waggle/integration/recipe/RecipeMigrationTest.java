@@ -99,7 +99,7 @@ class RecipeMigrationTest {
             rewards={a: {type: instruction-following, allow-empty: true}}   | Unknown key: allow-empty
             phases.grpo.composer={type: directional, allow-empty: true}     | Unknown key: allow-empty
             phases.grpo.sampler={type: dts, standardize: false}             | Unknown key: standardize
-            phases.grpo.sampler={type: sde, step-weights: equal-with-last}  | Invalid step-weights: equal-with-last
+            phases.grpo.sampler={type: sde, step-weights: equal-with-last}  | Unknown step-weights: equal-with-last
             """)
     void aNewRecipeCannotHaveARetiredKey(String override, String message) {
         RecipeReader ofUsers = new RecipeReader(ShippedRecipe.REGISTRY, new ShippedRecipe("arithmetic-grpo.yaml"));

@@ -167,7 +167,7 @@ public record CodeReward(
         return !row(problem).tests().isEmpty();
     }
 
-    /** Strict grading is that of earlier releases, whose runs have other rewards score every row. */
+    /** With strict grading, other rewards score every row. */
     @Override
     public boolean ownsAnswer(Problem problem) {
         CodeRow row = row(problem);

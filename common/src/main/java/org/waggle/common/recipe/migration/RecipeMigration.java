@@ -102,9 +102,9 @@ public record RecipeMigration(RecipeSchema schema, Consumer<String> notes) {
     private void fill(String name, Class<?> record, YamlNode.Mapping keys, int format) {
         for (RecipeSchema.Key key : RecipeSchema.keys(record)) {
             YamlPath.child(keys, key.name())
-                    .or(() ->
-                            YamlPath.child(OLD_VALUES, name + "." + key.name()).map(YamlNode::copy))
-                    .or(key::defaultValue)
+                    .or(() -> YamlPath.child(OLD_VALUES, name + "." + key.name())
+                            .or(key::defaultValue)
+                            .map(value -> copyInto(keys, value)))
                     .map(value -> part(key.component().getGenericType(), value, format))
                     .ifPresent(value -> keys.values().put(key.name(), value));
         }
@@ -125,12 +125,17 @@ public record RecipeMigration(RecipeSchema schema, Consumer<String> notes) {
     private void apply(YamlNode row, YamlNode.Mapping keys) {
         Optional<String> dropped = Optional.ofNullable(keys.values().remove(YamlPath.text(row, "drop")))
                 .map(YamlNode::shown);
-        entries(row, "set").forEach((key, value) -> keys.values().put(key, value.copy()));
+        entries(row, "set").forEach((key, value) -> keys.values().put(key, copyInto(keys, value)));
         String note = YamlPath.text(row, "note");
         if (!note.isEmpty()
                 && dropped.filter(YamlPath.text(row, "today")::equals).isEmpty()) {
             notes.accept(note);
         }
+    }
+
+    /** Gives a copy the place of its section, so that messages name the stored file. */
+    private static YamlNode copyInto(YamlNode section, YamlNode value) {
+        return new YamlParser(FILE, line -> section.place()).parse(YamlText.of(value));
     }
 
     private static boolean isAbsentOr(YamlNode keys, String key, YamlNode value) {

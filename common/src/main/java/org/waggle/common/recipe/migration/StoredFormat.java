@@ -1,11 +1,14 @@
 package org.waggle.common.recipe.migration;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.OptionalInt;
 import java.util.regex.Pattern;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.yaml.RecipeWriter;
+import org.waggle.common.storage.Json;
 
-/** The format number of a stored recipe, which stands for its whole run. Recipes without one have format 0. */
+/** The format number of a run, which its recipe and its submission state. Files without one have format 0. */
 public final class StoredFormat {
     private static final Pattern LINE = Pattern.compile("(?m)^%s: (\\d{1,9})$".formatted(RecipeWriter.FORMAT_KEY));
 
@@ -24,6 +27,21 @@ public final class StoredFormat {
         return format.isPresent()
                 ? yaml
                 : "%s%s%s: 0\n".formatted(yaml, yaml.endsWith("\n") ? "" : "\n", RecipeWriter.FORMAT_KEY);
+    }
+
+    /** Returns a record as a JSON object that states today's format, for a file that exists before its run does. */
+    public static JsonNode stated(Record fields) {
+        return ((ObjectNode) Json.tree(fields)).put(RecipeWriter.FORMAT_KEY, RecipeWriter.FORMAT);
+    }
+
+    /**
+     * Removes the format from such an object, and returns the object.
+     *
+     * @throws RunException if a later release wrote it
+     */
+    public static JsonNode checked(String source, JsonNode stored) {
+        requireKnown(source, stored.path(RecipeWriter.FORMAT_KEY).asInt());
+        return stored instanceof ObjectNode fields ? fields.without(RecipeWriter.FORMAT_KEY) : stored;
     }
 
     /** Returns whether a stored recipe has today's format. */

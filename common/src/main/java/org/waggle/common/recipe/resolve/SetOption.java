@@ -68,6 +68,9 @@ public record SetOption(String said, YamlPath path, YamlNode value) {
         for (int i = 0; i < path.steps().size() - 1; i++) {
             if (isShort && parent instanceof YamlNode.Mapping mapping) {
                 grow(mapping, i);
+            } else if (isShort && parent instanceof YamlNode.Items list) {
+                YamlPath.position(list, path.steps().get(i))
+                        .ifPresent(at -> list.items().set(at, withKeys(list.items().get(at))));
             }
             parent = existing(parent, path.steps().get(i));
         }
@@ -93,9 +96,13 @@ public record SetOption(String said, YamlPath path, YamlNode value) {
                 && !parent.values().isEmpty();
         if (before == null ? !isOtherName : before.missing()) {
             parent.values().put(step, new YamlNode.Mapping(new LinkedHashMap<>(), said));
-        } else if (before instanceof YamlNode.Scalar alone) {
-            parent.values().put(step, ShortForms.map(ShortForms.ALONE, alone));
+        } else if (before != null) {
+            parent.values().put(step, withKeys(before));
         }
+    }
+
+    private static YamlNode withKeys(YamlNode node) {
+        return node instanceof YamlNode.Scalar alone ? ShortForms.map(ShortForms.ALONE, alone) : node;
     }
 
     private YamlNode existing(YamlNode parent, String step) {

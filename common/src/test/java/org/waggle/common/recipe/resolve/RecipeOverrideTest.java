@@ -89,7 +89,8 @@ class RecipeOverrideTest {
     void misspeltSectionNamesTheNearest() {
         assertThat(sound.refusal("engin.lanes=3"))
                 .isEqualTo("Unknown key: engin (did you mean engine? known: name, seed, models, task, rewards,"
-                        + " evaluators, engine, checkpoints, phases, scheduled), --set engin.lanes=3");
+                        + " evaluators, engine, checkpoints, phases, scheduled, environment, episodes, validation,"
+                        + " nodes, exchange, trackers, rollouts, warnings, tuning), --set engin.lanes=3");
     }
 
     @Test

@@ -154,8 +154,8 @@ class RecipeReaderTest {
 
     @Test
     void missingKeyOfTheFileIsToldWithItsFirstLine() {
-        assertThat(sound.with("seed: 1\n", "").refusal())
-                .isEqualTo("Missing value: seed, recipe.yaml line 1 (Random seed. The same seed reproduces the run.)");
+        assertThat(sound.with("name: sound\n", "").refusal())
+                .startsWith("Missing value: name, recipe.yaml line 1 (Run name.");
     }
 
     @Test

@@ -156,14 +156,14 @@ class RecipeSyntaxTest {
     }
 
     @Test
-    void aRecipeWithoutAnyOneOfItsLinesIsRefusedWithALine() {
+    void aRecipeWithoutAnyOneOfItsLinesTakesADefaultOrIsRefusedWithALine() {
         List<String> lines = sound.text().lines().toList();
         for (int gone = 0; gone < lines.size(); gone++) {
             List<String> rest = new ArrayList<>(lines);
             rest.remove(gone);
             assertThat(new TestRecipes(String.join("\n", rest)).refusal())
                     .as("without line %d: %s", gone + 1, lines.get(gone))
-                    .containsPattern("recipe\\.yaml line \\d+");
+                    .containsPattern("^not refused: Recipe|recipe\\.yaml line \\d+");
         }
     }
 

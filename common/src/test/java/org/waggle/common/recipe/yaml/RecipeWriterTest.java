@@ -48,9 +48,17 @@ class RecipeWriterTest {
                 rope-theta: 10000
                 tied-embeddings: true
                 init-std: 0.02
+                chat-template: ""
             task:
               type: addition
               max-operand: 99
+            environment: none
+            episodes:
+              max-turns: 10
+              max-turn-tokens: 0
+              max-observation-tokens: 256
+              max-prompt-tokens: 2048
+              malformed-calls: observe
             rewards:
               correct: exact-match
             evaluators:

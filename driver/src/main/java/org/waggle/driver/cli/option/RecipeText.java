@@ -50,7 +50,7 @@ public record RecipeText(String name, String text) {
     /** A run's own recipe may start another run, and is then read as a stored one. */
     private RecipeText at(org.apache.hadoop.fs.Path file, Storage storage) {
         RunFolder run = new RunFolder(file.getParent());
-        return file.equals(run.recipe()) && storage.exists(run.metrics())
+        return file.equals(run.recipe()) && storage.exists(run.placement())
                 ? new RecipeText(name, run.readRecipe(storage))
                 : this;
     }

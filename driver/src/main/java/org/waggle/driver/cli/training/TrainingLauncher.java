@@ -3,6 +3,7 @@ package org.waggle.driver.cli.training;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.checkpoint.Lease;
@@ -10,9 +11,9 @@ import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.checkpoint.StoredRun;
 import org.waggle.common.recipe.RawRecipe;
 import org.waggle.common.recipe.Recipe;
-import org.waggle.common.recipe.migration.StoredFormat;
 import org.waggle.common.recipe.resolve.AttemptKeys;
 import org.waggle.common.recipe.yaml.RecipeSecrets;
+import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.spi.Sampler.Request;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.cli.option.RecipeOptions;
@@ -161,28 +162,22 @@ final class TrainingLauncher implements Launcher<Recipe> {
         @Override
         public Recipe resolveToResume(LazySpark cluster, RunFolder folder) {
             StoredRun run = new StoredRun(storage, folder);
-            // An unchanged recipe resumes even if its model or its data are gone, and so does the run's own
-            // recipe.yaml.
-            if (run.given()
-                            .filter(then -> AttemptKeys.equalOtherwise(then, given.text()))
-                            .isPresent()
-                    || isCopyOf(folder)) {
-                return run.recipe(PhasePlugin.components(), AttemptKeys.overrides(given));
+            ComponentRegistry components = PhasePlugin.components();
+            RecipeText stored = new RecipeText(text.name(), run.text(components));
+            RecipeText own = run.hasRecipe(components, text.name(), text.text()) ? stored : text;
+            // An unchanged recipe resumes even if its model or its data are gone, and so does the run's own.
+            String now = raw(own, parts.asGiven(recipes.overrides(), storage)).text();
+            if (Stream.concat(run.given().stream(), Stream.of(raw(stored, List.of()).text()))
+                    .anyMatch(then -> AttemptKeys.equalOtherwise(then, now))) {
+                return run.recipe(components, AttemptKeys.overrides(given));
             }
             // The cluster need not be asked, since the run keeps what it chose for the cluster of its first start.
             return reader(spark.resolutionContext().scanningWith(cluster.scans()))
                     .readToContinue(
-                            text.name(),
-                            text.text(),
+                            own.name(),
+                            own.text(),
                             parts.with(recipes.overrides(), storage),
                             run.begun(false, System.err::println));
-        }
-
-        private boolean isCopyOf(RunFolder folder) {
-            RecipeText asStored = new RecipeText(text.name(), StoredFormat.stated(text.name(), text.text()));
-            return AttemptKeys.equalOtherwise(
-                    raw(asStored, parts.asGiven(recipes.overrides(), storage)).text(),
-                    raw(RecipeText.of(folder, storage), List.of()).text());
         }
 
         private RawRecipe raw(RecipeText recipe, List<String> overrides) {

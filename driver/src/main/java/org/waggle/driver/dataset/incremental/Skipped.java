@@ -28,7 +28,7 @@ public record Skipped(long lateRows, long nullRows, long futureRows, List<String
         partitions = List.copyOf(partitions);
     }
 
-    /** Reads what a run skipped from its data folder. Earlier releases recorded nothing. */
+    /** Reads what a run skipped from its data folder; nothing if that has no record. */
     public static Skipped of(Storage storage, Path data) {
         Path file = new Path(data, NAME);
         return storage.exists(file)

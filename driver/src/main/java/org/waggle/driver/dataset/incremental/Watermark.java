@@ -14,6 +14,7 @@ import java.util.TreeSet;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.io.MD5Hash;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.migration.StoredJson;
 import org.waggle.common.storage.Storage;
 
 /**
@@ -25,7 +26,7 @@ import org.waggle.common.storage.Storage;
  * @param files the consumed files with exactly that modification time; empty for partitions and columns
  * @param consumed the fingerprints of the consumed files, or the consumed partitions, that still exist. They tell late
  *     arrivals from old data. Each partition is followed by its files, as {@code PARTITION/FINGERPRINT}. Empty for
- *     columns, and in the watermarks of earlier releases
+ *     columns
  * @param counts for a column, the table's rows up to the previous value, if any, and from there up to {@code value}
  */
 public record Watermark(
@@ -88,10 +89,7 @@ public record Watermark(
     public static Watermark parse(JsonNode json, String where) {
         try {
             if (json.isObject()) {
-                ObjectNode complete = json.deepCopy();
-                complete.putIfAbsent("consumed", JSON.createArrayNode());
-                complete.putIfAbsent("counts", JSON.createArrayNode());
-                return JSON.treeToValue(complete, Watermark.class);
+                return JSON.treeToValue(StoredJson.WATERMARK.migrated(json.deepCopy()), Watermark.class);
             }
         } catch (JsonProcessingException e) {
             throw damaged(where);

@@ -302,9 +302,7 @@ public record Snapshot(
         ColumnSummary columns = new ColumnSummary(settings, required, observed.merged());
         return new SnapshotManifest(
                 SnapshotManifest.VERSION,
-                // Omit these defaults to match the manifests of older runs.
-                settings.toString()
-                        .replaceAll(", (decontaminate=None\\[]|truncate=NONE|preprocessing=Standard\\[])", ""),
+                settings.toString(),
                 counts,
                 parts,
                 sources.stream().flatMap(source -> source.files().stream()).toList(),

@@ -14,6 +14,7 @@ import java.util.SortedMap;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.data.Split;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.migration.StoredJson;
 import org.waggle.common.storage.Json;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.DataWarning;
@@ -100,39 +101,12 @@ public record SnapshotManifest(
             return Optional.empty();
         }
         try {
-            JsonNode json = JSON.readTree(storage.read(file));
-            if (json instanceof ObjectNode older && !older.has("dropped")) {
-                older.putArray("dropped");
-                older.putObject("absent");
-            }
-            if (json instanceof ObjectNode older && !older.has("summary")) {
-                older.putArray("summary");
-                older.set("source_columns", JSON.valueToTree(SourceColumns.NONE));
-            }
-            if (json instanceof ObjectNode older && !older.has("warnings")) {
-                separateWarnings(older);
-            }
+            JsonNode json = StoredJson.SNAPSHOT.migrated(JSON.readTree(storage.read(file)));
             SnapshotManifest manifest = JSON.treeToValue(json, SnapshotManifest.class);
             manifest.parts.forEach(part -> verify(storage, folder, part));
             return Optional.of(manifest);
         } catch (IOException e) {
             throw RunException.input("Cannot read %s: it is corrupt (restore the file)", file);
-        }
-    }
-
-    /** Converts a manifest of an earlier release, whose summary holds each warning as its printed line. */
-    private static void separateWarnings(ObjectNode manifest) {
-        String prefix = DataWarning.EARLIER_DATA_HINT.of("").line();
-        JsonNode lines = manifest.path("summary");
-        ArrayNode summary = manifest.putArray("summary");
-        ArrayNode warnings = manifest.putArray("warnings");
-        for (JsonNode line : lines) {
-            if (line.asText().startsWith(prefix)) {
-                warnings.add(JSON.<JsonNode>valueToTree(
-                        DataWarning.EARLIER_DATA_HINT.of(line.asText().substring(prefix.length()))));
-            } else {
-                summary.add(line);
-            }
         }
     }
 

@@ -42,7 +42,7 @@ public final class RunWarnings {
     }
 
     /**
-     * Reads a run's warnings. Runs of earlier releases have none.
+     * Reads a run's warnings. 
      *
      * @throws RunException if the file is damaged
      */

@@ -60,7 +60,7 @@ public record LatestAttempt(RunState state, int steps, String message, String us
         }
     }
 
-    /** Runs of earlier releases have none, and a damaged one counts as none. */
+    /** Returns the record; empty if there is none, or it is damaged. */
     public static Optional<LatestAttempt> read(Storage storage, RunFolder folder) {
         Path file = new Path(folder.root(), FILE);
         try {

@@ -11,6 +11,7 @@ import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.checkpoint.Lease;
 import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.checkpoint.StoredRun;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 
@@ -117,8 +118,7 @@ public record RunCatalog(Storage storage, Path root) {
             return status;
         }
         boolean isComplete = attempt.isEmpty()
-                && storage.exists(run.report())
-                && status.progress().step() >= status.progress().steps();
+                && new StoredRun(storage, run).hasFinishedUnrecorded(status.progress().step() >= status.progress().steps());
         return status.in(isComplete ? RunState.FINISHED : RunState.STOPPED, "");
     }
 

@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
+import org.waggle.common.recipe.migration.StoredFormat;
+import org.waggle.common.recipe.migration.StoredJson;
 import org.waggle.common.recipe.yaml.RecipeSecrets;
 import org.waggle.common.storage.Json;
 import org.waggle.common.storage.Storage;
@@ -45,19 +47,13 @@ public record Submission(
     /** Reads a folder's record, or throws a {@code RunException}. */
     public static Submission read(Storage storage, Path folder) {
         Path file = new Path(folder, FILE);
-        Submission stored =
-                Storage.reading(file, () -> Json.as(completed(Json.parse(storage.read(file))), Submission.class));
+        Submission stored = Storage.reading(file, () -> {
+            JsonNode fields = StoredFormat.checked(Storage.shown(file), Json.parse(storage.read(file)));
+            return Json.as(StoredJson.SUBMISSION.migrated(fields), Submission.class);
+        });
         return !stored.state.hasEnded() && storage.exists(new Path(folder, CANCELLED))
                 ? stored.in(RunState.CANCELLED, "Cancelled while the disk was full")
                 : stored;
-    }
-
-    /** Adds the fields that release 0.2.0 did not write. */
-    private static JsonNode completed(JsonNode stored) {
-        if (stored instanceof ObjectNode fields && !fields.has("labels")) {
-            fields.put("changed", 0).put("generation", 1).set("labels", Json.tree(Labels.NONE));
-        }
-        return stored;
     }
 
     /** Replaces a folder's record, or throws a {@code RunException}. */
@@ -69,7 +65,7 @@ public record Submission(
         Path file = new Path(folder, FILE);
         storage.replace(
                 file,
-                Json.page(this),
+                Json.page(StoredFormat.stated(this)),
                 overrides.stream().anyMatch(RecipeSecrets::holdsSecret) ? Umask.PRIVATE : storage.umask(file));
         storage.delete(new Path(folder, CANCELLED));
     }

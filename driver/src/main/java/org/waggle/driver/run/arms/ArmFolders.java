@@ -1,7 +1,6 @@
 package org.waggle.driver.run.arms;
 
 import java.util.Collection;
-
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -19,7 +18,6 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.InertKeys;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.yaml.RecipeWriter;
-
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.run.TrainingRun;
 import org.waggle.driver.run.input.StoredPaths;

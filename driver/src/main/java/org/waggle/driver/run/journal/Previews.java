@@ -16,6 +16,7 @@ import org.waggle.common.data.StopReason;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.migration.StoredJson;
 import org.waggle.common.storage.Json;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.report.Preview;
@@ -112,9 +113,7 @@ record Previews(Recipe recipe, RunContext context, Storage storage, RunFolder fo
         try {
             JsonNode stored = Json.parse(storage.read(file));
             for (JsonNode row : stored.path("rows")) {
-                // Earlier releases had none of these keys.
-                if (row instanceof ObjectNode keys) {
-                    Stream.of("episode", "output").forEach(key -> keys.putIfAbsent(key, keys.textNode("")));
+                if (StoredJson.PREVIEW_ROW.migrated(row) instanceof ObjectNode keys) {
                     JsonNode paths = keys.path("images");
                     Json.elements(paths)
                             .map(path -> images.shown(path.asText()))

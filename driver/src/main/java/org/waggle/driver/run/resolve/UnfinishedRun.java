@@ -37,7 +37,7 @@ final class UnfinishedRun {
         int steps = status.progress().steps();
         boolean hasLastStep =
                 store.latest().filter(latest -> latest.step() == steps).isPresent();
-        if (status.state() == RunState.FINISHED || hasLastStep || hasStoppedEarly(storage, run, store)) {
+        if (status.state() == RunState.FINISHED || hasLastStep ) {
             return Optional.empty();
         }
         int step = CheckpointStore.stepOf(new Path(model).getParent()).orElseThrow();
@@ -49,12 +49,5 @@ final class UnfinishedRun {
                                 step,
                                 steps > 0 ? " of " + steps : "",
                                 model)));
-    }
-
-    /** Earlier releases did not record a run's state, so one that ended by early stopping seems interrupted. */
-    private static boolean hasStoppedEarly(Storage storage, RunFolder run, CheckpointStore store) {
-        return LatestAttempt.read(storage, run).isEmpty()
-                && storage.exists(run.report())
-                && !Lengths.of(store).stopped().isEmpty();
     }
 }

@@ -12,6 +12,7 @@ import org.apache.hadoop.fs.Path;
 import org.waggle.common.checkpoint.SeriesFolder;
 import org.waggle.common.checkpoint.SeriesFolder.Promoted;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.migration.StoredJson;
 import org.waggle.common.storage.Json;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
@@ -103,11 +104,7 @@ public record SeriesResult(
         }
         try {
             ObjectNode stored = JSON.readValue(storage.read(file), ObjectNode.class);
-            // Earlier releases wrote none of these.
-            stored.putIfAbsent("tie", BooleanNode.valueOf(stored.path("score").equals(stored.path("baseline"))));
-            stored.putIfAbsent("skipped", JSON.valueToTree(Skipped.NONE));
-            stored.putIfAbsent("warnings", JSON.createArrayNode());
-            return Optional.of(JSON.treeToValue(stored, SeriesResult.class));
+            return Optional.of(JSON.treeToValue(StoredJson.OUTCOME.migrated(stored), SeriesResult.class));
         } catch (IOException e) {
             throw RunException.input(
                     "Cannot read %s: it is corrupt (remove it: the next scheduled run evaluates that run again)",

@@ -48,7 +48,7 @@ public record CountedParquet(Storage storage, Path folder) {
     }
 
     /**
-     * Validates a folder that was written earlier. Folders from earlier releases have no row count, and always pass.
+     * Validates a folder that was written earlier. One without a row count passes.
      *
      * @throws RunException if the folder has lost or gained rows
      */

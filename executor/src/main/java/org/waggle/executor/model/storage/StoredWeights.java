@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.apache.hadoop.fs.Path;
+import org.waggle.common.checkpoint.StoredRun;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
@@ -68,7 +69,7 @@ public record StoredWeights(
     /** Returns the value head's weights in a model's folder. A head that was stored without a bias gets bias 0. */
     public static StoredWeights critic(SerializableStorage hadoop, Path folder, ModelSpec spec) {
         Storage storage = hadoop.open();
-        Path file = WeightFiles.critic(storage, folder);
+        Path file = StoredRun.critic(storage, folder);
         try (WeightFiles files = WeightFiles.open(storage, file)) {
             List<Parameter> stored = spec.critic().stream()
                     .filter(parameter -> parameter.isMatrix() || files.has(parameter.name()))

@@ -1,6 +1,7 @@
 package org.waggle.service.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.File;
 import java.nio.charset.StandardCharsets;
@@ -59,6 +60,18 @@ class InterruptedRunsTest {
                 .singleElement()
                 .extracting(Submission::submitted, Submission::overrides, Submission::labels)
                 .containsExactly(5L, List.of("@steps=3"), Labels.NONE);
+    }
+
+    @Test
+    void aRunThatALaterReleaseQueuedIsLeftAsItIs() {
+        Path folder = run(RunState.QUEUED, 1);
+        byte[] stored = "{\"format\": 99, \"state\": \"queued\"}".getBytes(StandardCharsets.UTF_8);
+        storage.replace(new Path(folder, Submission.FILE), stored);
+
+        assertThat(runs.resumable(List.of(folder))).isEmpty();
+        assertThat(storage.read(new Path(folder, Submission.FILE))).isEqualTo(stored);
+        assertThatThrownBy(() -> Submission.read(storage, folder))
+                .hasMessageContaining("a later release of Waggle wrote it, in format 99");
     }
 
     @Test

@@ -1,0 +1,64 @@
+package org.waggle.common.recipe.migration;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.BooleanNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import org.waggle.common.storage.Json;
+import org.waggle.common.warning.DataWarning;
+
+/** The JSON files of runs, series and submissions, each with the values of the fields that a release did not write. */
+public enum StoredJson {
+    /** The manifest of a dataset's snapshot. */
+    SNAPSHOT("{'dropped': [], 'absent': {}, 'summary': [], 'source_columns': {'names': [], 'typed': []}}"),
+    /** A server's record of a run. */
+    SUBMISSION("{'changed': 0, 'generation': 1, 'labels': {'owner': '', 'tags': [], 'priority': 0}}"),
+    /** The outcome of a run of a series. */
+    OUTCOME("{'skipped': {'late_rows': 0, 'null_rows': 0, 'future_rows': 0, 'partitions': []}, 'warnings': []}"),
+    /** The mark of the data that a series has read. */
+    WATERMARK("{'consumed': [], 'counts': []}"),
+    /** The trials of a tuned run. */
+    TRIALS("{'code_version': 0}"),
+    /** A row of a preview. */
+    PREVIEW_ROW("{'images': [], 'episode': '', 'output': ''}");
+
+    private final String oldValues;
+
+    StoredJson(String oldValues) {
+        this.oldValues = oldValues.replace('\'', '"');
+    }
+
+    /** Brings a parsed file to today's form, in place. Whatever is not an object is left for its reader to refuse. */
+    public JsonNode migrated(JsonNode stored) {
+        if (stored instanceof ObjectNode fields) {
+            Json.tryParse(oldValues)
+                    .orElseThrow()
+                    .properties()
+                    .forEach(field -> fields.putIfAbsent(field.getKey(), field.getValue()));
+            if (this == OUTCOME) {
+                fields.putIfAbsent(
+                        "tie", BooleanNode.valueOf(fields.path("score").equals(fields.path("baseline"))));
+            }
+            if (this == SNAPSHOT && !fields.has("warnings")) {
+                separateWarnings(fields);
+            }
+        }
+        return stored;
+    }
+
+    /** Such a manifest's summary holds each warning as its printed line. */
+    private static void separateWarnings(ObjectNode manifest) {
+        String prefix = DataWarning.EARLIER_DATA_HINT.of("").line();
+        JsonNode lines = manifest.path("summary");
+        ArrayNode summary = manifest.putArray("summary");
+        ArrayNode warnings = manifest.putArray("warnings");
+        for (JsonNode line : lines) {
+            if (line.asText().startsWith(prefix)) {
+                warnings.add(Json.tree(
+                        DataWarning.EARLIER_DATA_HINT.of(line.asText().substring(prefix.length()))));
+            } else {
+                summary.add(line);
+            }
+        }
+    }
+}
