@@ -16,6 +16,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.spark.SparkConf;
 import org.apache.spark.SparkContext;
 import org.apache.spark.scheduler.SparkListener;
 import org.apache.spark.scheduler.SparkListenerTaskEnd;
@@ -156,7 +157,8 @@ class LargeDatasetIT {
                 new Storage(SharedSpark.session().sparkContext().hadoopConfiguration()),
                 data.toString(),
                 () -> false,
-                Optional.of(Scans.on(SharedSpark.session(), line -> {})));
+                Optional.of(Scans.on(SharedSpark.session(), line -> {})),
+                new SparkConf());
     }
 
     private static String sum(int row) {

@@ -2,6 +2,7 @@ package org.waggle.driver.spark;
 
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -206,6 +207,20 @@ public final class SparkSessions {
                 .forEach(conf::remove);
         KryoTypes.addTo(conf);
         return started(conf, () -> session(conf));
+    }
+
+    /** Computes with the running session or, if there is none, with one of {@link #catalogs} that is then stopped. */
+    public static <T> T withCatalogs(SparkConf settings, Function<SparkSession, T> work) {
+        Optional<SparkSession> running = running();
+        if (running.isPresent()) {
+            return work.apply(running.get());
+        }
+        SparkSession catalogs = catalogs(settings);
+        try {
+            return work.apply(catalogs);
+        } finally {
+            catalogs.stop();
+        }
     }
 
     /**

@@ -108,10 +108,15 @@ public final class DatasetFormats {
     /**
      * Returns the column of each role, for a schema that was built from types and not from rows.
      *
-     * @param measure records all values of a top-level column in the schema; called only where a role depends on them
+     * @param measure records all values of some top-level columns in the schema; called only where a role depends on
+     *     them
      */
-    public static SortedMap<String, String> roles(Schema schema, String path, Consumer<String> measure) {
-        MultipleChoice.numberingColumns(new Roles(schema, roles(schema, path))).forEach(measure);
+    public static SortedMap<String, String> roles(Schema schema, String path, Consumer<List<String>> measure) {
+        List<String> numbering = MultipleChoice.numberingColumns(new Roles(schema, roles(schema, path)))
+                .toList();
+        if (!numbering.isEmpty()) {
+            measure.accept(numbering);
+        }
         return roles(schema, path);
     }
 

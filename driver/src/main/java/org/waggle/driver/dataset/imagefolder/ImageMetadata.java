@@ -19,7 +19,6 @@ import org.waggle.driver.dataset.reader.FilePart;
 import org.waggle.driver.dataset.reader.FileRecords;
 import org.waggle.driver.dataset.reader.LineDecoder;
 import org.waggle.driver.dataset.reader.ParquetRecords;
-import org.waggle.driver.dataset.reader.ParquetSchema;
 import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.executor.task.DataFormat;
 
@@ -108,7 +107,7 @@ record ImageMetadata(DataFile file, List<DataRecord> records, Schema schema, Str
         Path path = part.path();
         DataFormat format = format(path.getName()).orElseThrow();
         if (format == DataFormat.PARQUET) {
-            return new ParquetRecords(new ParquetSchema(storage, path).open());
+            return new ParquetRecords(storage, path, column -> true);
         }
         SerializableStorage hadoop = new SerializableStorage(storage.configuration());
         return Optional.ofNullable(new FileRecords(format, Set.of(), hadoop, List.of()).open(storage, part))

@@ -4,19 +4,22 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.parquet.ParquetRuntimeException;
-import org.jspecify.annotations.Nullable;
+import org.apache.parquet.schema.LogicalTypeAnnotation;
+import org.apache.parquet.schema.Type;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.reader.DataRecord;
 import org.waggle.driver.dataset.reader.FilePart;
 import org.waggle.driver.dataset.reader.FileRecords;
 import org.waggle.driver.dataset.reader.LineDecoder;
-import org.waggle.driver.dataset.reader.ParquetSchema;
+import org.waggle.driver.dataset.reader.ParquetFiles;
+import org.waggle.driver.dataset.reader.ParquetRecords;
 import org.waggle.driver.dataset.reader.ReadFailure;
 import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.executor.task.DataFormat;
@@ -27,16 +30,12 @@ public record FirstRows(Storage storage, DataFormat format, FileStatus file) {
 
     /** Returns the columns of the first rows, and their types. */
     public Schema schema() {
-        try {
-            if (format == DataFormat.PARQUET) {
-                return new ParquetSchema(storage, file.getPath()).types();
-            }
-            Schema schema = new Schema();
-            read(records(), schema::add);
-            return schema;
-        } catch (IOException e) {
-            throw ReadFailure.unreadable(file.getPath(), e);
+        Schema schema = new Schema();
+        if (format == DataFormat.PARQUET) {
+            return schema.addTypes(ParquetFiles.types(storage, file.getPath()));
         }
+        read(this::records, schema::add);
+        return schema;
     }
 
     /** Whether a row passes a test. Of Parquet, only a sample of the types is tested. */
@@ -45,51 +44,42 @@ public record FirstRows(Storage storage, DataFormat format, FileStatus file) {
             return test.test(schema().samples());
         }
         List<Boolean> results = new ArrayList<>();
-        try {
-            read(records(), row -> results.add(test.test(row)));
-        } catch (IOException e) {
-            throw ReadFailure.unreadable(file.getPath(), e);
-        }
+        read(this::records, row -> results.add(test.test(row)));
         return results.contains(true);
     }
 
     /** Returns the values of a top-level column that are named like image files. */
     public List<String> imagePaths(String column) {
-        List<String> paths = new ArrayList<>();
-        try {
-            read(
-                    format == DataFormat.PARQUET
-                            ? new ParquetSchema(storage, file.getPath()).records(column)
-                            : records(),
-                    row -> {
-                        String value = row.path(column).asText().strip();
-                        if (DataFormat.IMAGES.fits(value)) {
-                            paths.add(value);
-                        }
-                    });
-        } catch (IOException | ParquetRuntimeException e) {
-            throw ReadFailure.unreadable(file.getPath(), e);
-        }
-        return paths;
+        // Other columns of Parquet files may hold the images themselves.
+        Predicate<Type> isNames = type -> type.getName().equals(column)
+                && LogicalTypeAnnotation.stringType().equals(type.getLogicalTypeAnnotation());
+        List<String> values = new ArrayList<>();
+        read(
+                () -> format == DataFormat.PARQUET ? new ParquetRecords(storage, file.getPath(), isNames) : records(),
+                row -> values.add(row.path(column).asText().strip()));
+        return values.stream().filter(DataFormat.IMAGES::fits).toList();
     }
 
-    private DataRecord.@Nullable Reader records() throws IOException {
-        List<FilePart> whole = FilePart.split(file, Long.MAX_VALUE);
+    private DataRecord.Reader records() throws IOException {
+        FilePart whole = FilePart.split(file, Long.MAX_VALUE).get(0);
         SerializableStorage hadoop = new SerializableStorage(storage.configuration());
-        return whole.isEmpty()
-                ? null
-                : new FileRecords(format, Set.of(), hadoop, List.of()).open(storage, whole.get(0));
+        return Objects.requireNonNull(new FileRecords(format, Set.of(), hadoop, List.of()).open(storage, whole));
     }
 
-    private static void read(DataRecord.@Nullable Reader records, Consumer<JsonNode> consumer) throws IOException {
-        try (DataRecord.Reader reader = records) {
-            for (int i = 0; reader != null && i < MAX_ROWS; i++) {
+    private void read(Storage.Work<DataRecord.Reader> records, Consumer<JsonNode> consumer) {
+        if (file.getLen() == 0) {
+            return;
+        }
+        try (DataRecord.Reader reader = records.run()) {
+            for (int i = 0; i < MAX_ROWS; i++) {
                 DataRecord record = reader.next();
                 if (record == null) {
                     return;
                 }
                 consumer.accept(LineDecoder.parsedOrMissing(record.text()));
             }
+        } catch (IOException | ParquetRuntimeException e) {
+            throw ReadFailure.unreadable(file.getPath(), e);
         }
     }
 }

@@ -2,12 +2,10 @@ package org.waggle.driver.dataset.reader;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import java.io.IOException;
-import java.io.Serializable;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.hadoop.fs.FileStatus;
-import org.apache.parquet.ParquetRuntimeException;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.util.LongAccumulator;
@@ -22,8 +20,8 @@ import org.waggle.driver.spark.files.DriverFiles;
 import org.waggle.executor.task.DataFormat;
 
 /**
- * Reads the schema of data files: in Spark tasks if they are large, and otherwise in this process. Both ways merge the
- * same parts in the same order.
+ * Reads the schema of data files other than Parquet: in Spark tasks if they are large, and otherwise in this process.
+ * Both ways merge the same parts in the same order.
  *
  * @param path names the data in messages
  * @param scans empty for a command that has no cluster
@@ -36,50 +34,32 @@ public record FileSchemas(
     private static final long PART_BYTES = 64L << 20;
     private static final Set<String> UNREADABLE = Set.of(DataRecord.OVERSIZED, DataRecord.UNDECODABLE);
 
-    /** Returns the schema of all rows; of Parquet files, only the types in their footers. */
+    /** Returns the schema of all rows. */
     public Schema all() {
-        DataFormat ofFiles = format;
-        return format == DataFormat.PARQUET
-                ? inProcess((hadoop, part, rows) -> new ParquetSchema(hadoop.open(), part.path()).types())
-                : scanned((hadoop, part, rows) ->
-                        scan(new FileRecords(ofFiles, Set.of(), hadoop, List.of()), part, rows));
-    }
-
-    /** Returns the value range or list length of one column of Parquet files. */
-    public Schema range(String column) {
-        return scanned((hadoop, part, rows) -> new ParquetSchema(hadoop.open(), part.path()).range(column));
-    }
-
-    /** Reads one part of a file, and counts its rows. */
-    @FunctionalInterface
-    private interface Scan extends Serializable {
-        Schema of(SerializableStorage hadoop, FilePart part, LongAccumulator rows) throws IOException;
-    }
-
-    private Schema scanned(Scan scan) {
         return scans.filter(any -> files.stream().mapToLong(FileStatus::getLen).sum() > SMALL_BYTES)
-                .map(cluster -> cluster.detectingColumns(path, session -> inTasks(session, scan)))
-                .orElseGet(() -> inProcess(scan));
+                .map(cluster -> cluster.detectingColumns(path, this::inTasks))
+                .orElseGet(this::inProcess);
     }
 
-    private Schema inProcess(Scan scan) {
-        SerializableStorage hadoop = new SerializableStorage(storage.configuration());
+    private Schema inProcess() {
+        FileRecords records =
+                new FileRecords(format, Set.of(), new SerializableStorage(storage.configuration()), List.of());
         Schema schema = new Schema();
         parts(files).parallelStream()
-                .map(part -> schemaOf(scan, hadoop, part, new LongAccumulator()))
+                .map(part -> scan(records, part, new LongAccumulator()))
                 .forEachOrdered(schema::addAll);
         return schema;
     }
 
-    private Schema inTasks(SparkSession session, Scan scan) {
+    private Schema inTasks(SparkSession session) {
         JavaSparkContext spark = JavaSparkContext.fromSparkContext(session.sparkContext());
         Schema schema = new Schema();
         try {
             List<FilePart> parts = parts(new DriverFiles(spark).readable(files));
-            SerializableStorage hadoop = new SerializableStorage(HadoopSettings.of(session));
+            FileRecords records =
+                    new FileRecords(format, Set.of(), new SerializableStorage(HadoopSettings.of(session)), List.of());
             LongAccumulator rows = ScanProgress.counter(spark, "read");
-            OnExecutor.forEach(spark, parts, part -> schemaOf(scan, hadoop, part, rows))
-                    .forEach(schema::addAll);
+            OnExecutor.forEach(spark, parts, part -> scan(records, part, rows)).forEach(schema::addAll);
         } catch (Exception e) {
             // Scala does not declare its checked exceptions.
             throw ReadFailure.of(path, e);
@@ -94,15 +74,7 @@ public record FileSchemas(
                 .toList();
     }
 
-    private static Schema schemaOf(Scan scan, SerializableStorage hadoop, FilePart part, LongAccumulator rows) {
-        try {
-            return scan.of(hadoop, part, rows);
-        } catch (IOException | ParquetRuntimeException e) {
-            throw ReadFailure.unreadable(part.path(), e);
-        }
-    }
-
-    private static Schema scan(FileRecords records, FilePart part, LongAccumulator rows) throws IOException {
+    private static Schema scan(FileRecords records, FilePart part, LongAccumulator rows) {
         Schema schema = new Schema();
         String firstError = "";
         try (DataRecord.Reader reader = records.open(records.hadoop().open(), part)) {
@@ -123,9 +95,11 @@ public record FileSchemas(
                             : firstError;
                 }
             }
-        }
-        if (part.isFirst() && schema.names().isEmpty() && !firstError.isEmpty()) {
-            throw new IOException(firstError);
+            if (part.isFirst() && schema.names().isEmpty() && !firstError.isEmpty()) {
+                throw new IOException(firstError);
+            }
+        } catch (IOException e) {
+            throw ReadFailure.unreadable(part.path(), e);
         }
         return schema;
     }

@@ -33,6 +33,9 @@ import org.apache.spark.sql.types.StructType;
  * @param local the paths of timestamps without a time zone
  */
 public record NanosecondColumns(Set<String> instants, Set<String> local) {
+    /** The setting without which Spark refuses such timestamps, even in unused columns. */
+    public static final String AS_INTEGERS = "spark.sql.legacy.parquet.nanosAsLong";
+
     private static final String MAP_VALUES = "key_value\nvalue\n";
 
     /** Finds them in a file's schema. */

@@ -17,16 +17,21 @@ import org.apache.parquet.format.PageHeader;
 import org.apache.parquet.format.Util;
 import org.apache.parquet.hadoop.ParquetFileReader;
 import org.apache.parquet.hadoop.metadata.ColumnChunkMetaData;
+import org.apache.parquet.hadoop.metadata.ParquetMetadata;
 import org.apache.parquet.schema.LogicalTypeAnnotation;
 import org.apache.parquet.schema.MessageType;
 import org.apache.parquet.schema.Type;
 import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.execution.datasources.parquet.ParquetToSparkSchemaConverter;
+import org.apache.spark.sql.internal.SQLConf;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.storage.TextFiles;
 import org.waggle.driver.dataset.schema.SizeLimit;
 import org.waggle.driver.spark.HadoopSettings;
+import org.waggle.driver.spark.files.ParquetReaders;
 
 /** Reads from Parquet metadata what Spark does not report. */
 public final class ParquetFiles {
@@ -60,11 +65,51 @@ public final class ParquetFiles {
     }
 
     /**
+     * Opens a file, which the caller must close.
+     *
+     * @throws IOException if it is truncated or not Parquet
+     */
+    static ParquetFileReader open(Storage storage, Path file) throws IOException {
+        try {
+            return ParquetReaders.open(storage, file);
+        } catch (RuntimeException e) {
+            // Parquet reports a wrong magic number as a plain RuntimeException.
+            FileFormatCheck.refusePlaceholder(file, TextFiles.unchecked(storage.read(file, DataText.HEAD)));
+            throw new IOException("it is not a Parquet file, or it is truncated", e);
+        }
+    }
+
+    /** Returns a file's footer, or throws a {@link RunException} with the cause. */
+    public static ParquetMetadata metadata(Storage storage, Path file) {
+        try (ParquetFileReader reader = open(storage, file)) {
+            return reader.getFooter();
+        } catch (IOException e) {
+            throw ReadFailure.unreadable(file, e);
+        }
+    }
+
+    /** Returns a file's columns as Spark reads them, without starting Spark. Throws as {@link #metadata} does. */
+    public static StructType types(Storage storage, Path file) {
+        MessageType stored = metadata(storage, file).getFileMetaData().getSchema();
+        SQLConf settings = new SQLConf();
+        settings.setConfString(NanosecondColumns.AS_INTEGERS, "true");
+        try {
+            return withJsonMarked(new ParquetToSparkSchemaConverter(settings).convert(stored), stored);
+        } catch (Exception e) {
+            // Spark refuses a type that it lacks with an undeclared checked exception.
+            throw ReadFailure.of(Storage.shown(file), e);
+        }
+    }
+
+    /**
      * Returns the schema with the fields of Parquet type JSON marked, because Spark reads them as plain strings.
      * {@code datasets} uses that type for its Json features.
      */
     public StructType withJsonMarked(StructType schema) {
-        MessageType stored = footers.get(0).schema();
+        return withJsonMarked(schema, footers.get(0).schema());
+    }
+
+    private static StructType withJsonMarked(StructType schema, MessageType stored) {
         return new StructType(Stream.of(schema.fields())
                 .map(field -> stored.containsField(field.name())
                         ? JsonColumns.marked(
@@ -172,15 +217,11 @@ public final class ParquetFiles {
     }
 
     private Footer footer(FileStatus file, Map<MessageType, MessageType> schemas) {
-        try (ParquetFileReader reader = new ParquetSchema(storage, file.getPath()).open()) {
-            List<ColumnChunkMetaData> large = reader.getFooter().getBlocks().stream()
-                    .flatMap(block -> block.getColumns().stream())
-                    .filter(chunk -> chunk.getTotalUncompressedSize() > pageLimit)
-                    .toList();
-            return new Footer(
-                    file, schemas.computeIfAbsent(reader.getFileMetaData().getSchema(), schema -> schema), large);
-        } catch (IOException e) {
-            throw ReadFailure.unreadable(file.getPath(), e);
-        }
+        ParquetMetadata footer = metadata(storage, file.getPath());
+        List<ColumnChunkMetaData> large = footer.getBlocks().stream()
+                .flatMap(block -> block.getColumns().stream())
+                .filter(chunk -> chunk.getTotalUncompressedSize() > pageLimit)
+                .toList();
+        return new Footer(file, schemas.computeIfAbsent(footer.getFileMetaData().getSchema(), schema -> schema), large);
     }
 }

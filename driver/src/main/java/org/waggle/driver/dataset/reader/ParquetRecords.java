@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
+import java.util.function.Predicate;
+import org.apache.hadoop.fs.Path;
 import org.apache.parquet.column.page.PageReadStore;
 import org.apache.parquet.example.data.Group;
 import org.apache.parquet.example.data.simple.convert.GroupRecordConverter;
@@ -14,8 +16,9 @@ import org.apache.parquet.schema.LogicalTypeAnnotation;
 import org.apache.parquet.schema.MessageType;
 import org.apache.parquet.schema.Type;
 import org.jspecify.annotations.Nullable;
+import org.waggle.common.storage.Storage;
 
-/** Reads the rows of a Parquet file without Spark, which has not started when a recipe is read. */
+/** Reads the names and captions of images from a Parquet file. A folder is listed before Spark has started. */
 public final class ParquetRecords implements DataRecord.Reader {
     private final ParquetFileReader file;
     private final MessageType schema;
@@ -23,14 +26,12 @@ public final class ParquetRecords implements DataRecord.Reader {
     private long leftInGroup;
     private long rows;
 
-    public ParquetRecords(ParquetFileReader file) {
-        this(file, file.getFileMetaData().getSchema());
-    }
-
-    /** Creates a reader of only the columns in {@code schema}. */
-    ParquetRecords(ParquetFileReader file, MessageType schema) {
-        this.file = file;
-        this.schema = schema;
+    /** Opens the top-level columns that pass a test. */
+    public ParquetRecords(Storage storage, Path path, Predicate<Type> isWanted) throws IOException {
+        file = ParquetFiles.open(storage, path);
+        MessageType all = file.getFileMetaData().getSchema();
+        schema = new MessageType(
+                all.getName(), all.getFields().stream().filter(isWanted).toList());
         file.setRequestedSchema(schema);
     }
 

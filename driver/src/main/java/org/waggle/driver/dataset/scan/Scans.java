@@ -1,7 +1,9 @@
 package org.waggle.driver.dataset.scan;
 
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.spark.SparkConf;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.SparkSession;
 import org.waggle.common.warning.Log;
@@ -18,6 +20,14 @@ public record Scans(Supplier<JavaSparkContext> cluster, Log log) {
     /** Returns the scans of a session that is running. */
     public static Scans on(SparkSession session, Log log) {
         return new Scans(() -> JavaSparkContext.fromSparkContext(session.sparkContext()), log);
+    }
+
+    /** Runs a scan on a command's cluster or, if it has none, in {@link SparkSessions#withCatalogs a local session}. */
+    public static <T> T detectingColumns(
+            Optional<Scans> scans, SparkConf settings, String path, Function<SparkSession, T> scan) {
+        return scans.isPresent()
+                ? scans.get().detectingColumns(path, scan)
+                : SparkSessions.withCatalogs(settings, scan);
     }
 
     /** Runs a scan that detects the columns of the data at a path, in the running session or a new one. */

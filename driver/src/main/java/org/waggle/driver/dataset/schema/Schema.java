@@ -13,12 +13,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.spark.sql.types.ArrayType;
+import org.apache.spark.sql.types.BinaryType;
+import org.apache.spark.sql.types.BooleanType;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.NumericType;
+import org.apache.spark.sql.types.StructField;
+import org.apache.spark.sql.types.StructType;
 import org.waggle.executor.task.Labels;
 
 /** The columns of a dataset, merged over its rows. Each keeps one shortened sample of its most general type. */
 public final class Schema implements Serializable {
     /** The placeholder value for a numeric or boolean column in {@link #addTypes}. */
-    public static final JsonNode ANY_SCALAR = JsonNodeFactory.instance.numberNode(0);
+    private static final JsonNode ANY_SCALAR = JsonNodeFactory.instance.numberNode(0);
 
     /** The placeholder value for a text column of which only the type is known. */
     public static final JsonNode ANY_TEXT = JsonNodeFactory.instance.textNode("text");
@@ -65,6 +72,28 @@ public final class Schema implements Serializable {
     public Schema addTypes(JsonNode placeholders) {
         merge(samples, placeholders, Integer.MAX_VALUE);
         return this;
+    }
+
+    /** Merges the types of a table's columns, and returns this schema. */
+    public Schema addTypes(StructType types) {
+        return addTypes(placeholder(types));
+    }
+
+    private static JsonNode placeholder(DataType type) {
+        if (type instanceof ArrayType list) {
+            return JsonNodeFactory.instance.arrayNode().add(placeholder(list.elementType()));
+        }
+        if (type instanceof StructType struct) {
+            ObjectNode object = JsonNodeFactory.instance.objectNode();
+            for (StructField field : struct.fields()) {
+                object.set(field.name(), placeholder(field.dataType()));
+            }
+            return object;
+        }
+        if (type instanceof BinaryType) {
+            return ANY_BINARY;
+        }
+        return type instanceof NumericType || type instanceof BooleanType ? ANY_SCALAR : ANY_TEXT;
     }
 
     /** Merges the schema of further rows into this one. */

@@ -1,7 +1,6 @@
 package org.waggle.driver.dataset.source;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,12 +10,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
-import org.apache.parquet.hadoop.ParquetFileReader;
 import org.apache.spark.sql.types.StructField;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.reader.LineDecoder;
-import org.waggle.driver.dataset.reader.ParquetSchema;
-import org.waggle.driver.dataset.reader.ReadFailure;
+import org.waggle.driver.dataset.reader.ParquetFiles;
 import org.waggle.executor.task.DataFormat;
 import org.waggle.executor.task.Dataset;
 import org.waggle.executor.task.RowTask;
@@ -76,13 +73,12 @@ public record ClassLabels(Map<String, List<String>> names) {
     }
 
     private static ClassLabels ofFooter(Storage storage, Path file) {
-        try (ParquetFileReader reader = new ParquetSchema(storage, file).open()) {
-            String json = reader.getFileMetaData().getKeyValueMetaData().getOrDefault("huggingface", "{}");
-            return of(LineDecoder.parsedOrMissing(json.getBytes(StandardCharsets.UTF_8))
-                    .at("/info/features"));
-        } catch (IOException e) {
-            throw ReadFailure.unreadable(file, e);
-        }
+        String json = ParquetFiles.metadata(storage, file)
+                .getFileMetaData()
+                .getKeyValueMetaData()
+                .getOrDefault("huggingface", "{}");
+        return of(LineDecoder.parsedOrMissing(json.getBytes(StandardCharsets.UTF_8))
+                .at("/info/features"));
     }
 
     /**

@@ -81,7 +81,12 @@ public record DataOrigins(SparkSession spark, Storage storage) {
     public SortedMap<String, String> columns(String path, DataFormat format, BooleanSupplier generatesImages) {
         return files(path, format) instanceof DataOrigin.Rows table
                 ? TableSchemaInference.columns(table.rows(), path, generatesImages)
-                : new FileSchemaInference(storage, path, generatesImages, Optional.of(Scans.on(spark, line -> {})))
+                : new FileSchemaInference(
+                                storage,
+                                path,
+                                generatesImages,
+                                Optional.of(Scans.on(spark, line -> {})),
+                                spark.sparkContext().getConf())
                         .columns(format);
     }
 

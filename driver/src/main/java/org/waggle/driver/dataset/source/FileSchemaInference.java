@@ -10,6 +10,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
+import org.apache.spark.SparkConf;
+import org.apache.spark.sql.types.StructType;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.format.DatasetFormats;
@@ -17,23 +19,27 @@ import org.waggle.driver.dataset.imagefolder.ImageColumns;
 import org.waggle.driver.dataset.layout.FirstRows;
 import org.waggle.driver.dataset.reader.FileSchemas;
 import org.waggle.driver.dataset.reader.LineDecoder;
+import org.waggle.driver.dataset.reader.ParquetFiles;
+import org.waggle.driver.dataset.reader.ReadFailure;
 import org.waggle.driver.dataset.scan.Scans;
 import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.executor.task.DataFormat;
 import org.waggle.executor.task.RowTask;
 
 /**
- * Infers the file type and the column roles of a dataset. Only a scan of large files uses Spark.
+ * Infers the file type and the column roles of a dataset. Spark is needed only to scan large files, and for the values
+ * of Parquet files.
  *
  * @param path the task's path
  * @param generatesImages whether the model generates images; called only if the data have images
  * @param scans empty to read all files in this process
+ * @param settings for a local session, if Parquet files need one and there are no scans
  */
 public record FileSchemaInference(
-        Storage storage, String path, BooleanSupplier generatesImages, Optional<Scans> scans) {
+        Storage storage, String path, BooleanSupplier generatesImages, Optional<Scans> scans, SparkConf settings) {
     /** Creates an instance for a language model's data, which reads in this process. */
     public FileSchemaInference(Storage storage, String path) {
-        this(storage, path, () -> false, Optional.empty());
+        this(storage, path, () -> false, Optional.empty(), new SparkConf());
     }
 
     /**
@@ -73,12 +79,15 @@ public record FileSchemaInference(
         }
         // Refuses a table now, since its files would give a misleading error. Its warnings come with its rows.
         FolderTables.of(new DataFiles(storage, format), path).asPlainFiles();
-        Schema schema = schema(format, files);
-        return new ImageColumns(schema)
-                .roles(path, generatesImages)
-                .filter(roles -> !isOnlyPrompts(format, files.get(0), schema))
-                .map(roles -> withClassNames(roles, format, files.get(0)))
-                .orElseGet(() -> textRoles(format, files, schema));
+        ColumnDetection detection = detection(format, files);
+        SortedMap<String, String> roles = detection.roles(
+                path, () -> generatesImages.getAsBoolean() && !isOnlyPrompts(format, files.get(0), detection.schema()));
+        if (ImageColumns.NO_PROMPT.equals(roles.get(RowTask.PROMPT))) {
+            ClassLabels.read(storage, format, files.get(0).getPath())
+                    .promptColumn()
+                    .ifPresent(column -> roles.put(RowTask.PROMPT, column));
+        }
+        return roles;
     }
 
     /** Whether one of the first file's first rows passes a test. */
@@ -86,16 +95,6 @@ public record FileSchemaInference(
         return new FirstRows(
                         storage, format, new DataFiles(storage, format).of(path).get(0))
                 .anyMatch(test);
-    }
-
-    private SortedMap<String, String> withClassNames(
-            SortedMap<String, String> roles, DataFormat format, FileStatus file) {
-        if (ImageColumns.NO_PROMPT.equals(roles.get(RowTask.PROMPT))) {
-            ClassLabels.read(storage, format, file.getPath())
-                    .promptColumn()
-                    .ifPresent(column -> roles.put(RowTask.PROMPT, column));
-        }
-        return roles;
     }
 
     /**
@@ -134,13 +133,11 @@ public record FileSchemaInference(
                                 rows.file().getPath().toUri().toString()));
     }
 
-    private Schema schema(DataFormat format, List<FileStatus> files) {
-        Schema schema = new Schema();
-        if (format == DataFormat.TEXT) {
-            schema.add(JsonNodeFactory.instance.objectNode().put(LineDecoder.TEXT, LineDecoder.TEXT));
-        } else {
-            schema.addAll(new FileSchemas(storage, path, format, files, scans).all());
-        }
+    private ColumnDetection detection(DataFormat format, List<FileStatus> files) {
+        ColumnDetection detection = format == DataFormat.PARQUET
+                ? asTable(files)
+                : new ColumnDetection(scanned(format, files), names -> {});
+        Schema schema = detection.schema();
         if (schema.names().isEmpty()) {
             throw RunException.input(
                     "Cannot infer the columns of data %s: %s",
@@ -153,15 +150,32 @@ public record FileSchemaInference(
         List<String> own = schema.names();
         files.forEach(
                 file -> schema.add(partitions.values(file.getPath().toUri()).remove(own)));
-        return schema;
+        return detection;
     }
 
-    private SortedMap<String, String> textRoles(DataFormat format, List<FileStatus> files, Schema schema) {
-        return format == DataFormat.PARQUET
-                ? DatasetFormats.roles(
-                        schema,
-                        path,
-                        column -> schema.addAll(new FileSchemas(storage, path, format, files, scans).range(column)))
-                : DatasetFormats.roles(schema, path);
+    private Schema scanned(DataFormat format, List<FileStatus> files) {
+        return format == DataFormat.TEXT
+                ? new Schema().add(JsonNodeFactory.instance.objectNode().put(LineDecoder.TEXT, LineDecoder.TEXT))
+                : new FileSchemas(storage, path, format, files, scans).all();
+    }
+
+    private ColumnDetection asTable(List<FileStatus> found) {
+        List<FileStatus> files =
+                found.stream().filter(file -> file.getLen() > 0).toList();
+        List<StructType> types = files.parallelStream()
+                .map(file -> ParquetFiles.types(storage, file.getPath()))
+                .distinct()
+                .toList();
+        return TableSchemaInference.detection(
+                types,
+                reader -> Scans.detectingColumns(scans, settings, path, spark -> {
+                    try {
+                        reader.accept(ParquetRows.open(spark, path, files).located());
+                        return files;
+                    } catch (Exception e) {
+                        // Scala does not declare its checked exceptions.
+                        throw ReadFailure.of(path, e);
+                    }
+                }));
     }
 }

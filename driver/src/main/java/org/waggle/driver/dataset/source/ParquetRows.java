@@ -14,6 +14,7 @@ import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.waggle.common.storage.LiteralPaths;
+import org.waggle.driver.dataset.reader.NanosecondColumns;
 import org.waggle.driver.dataset.reader.ParquetFiles;
 import org.waggle.driver.dataset.reader.ReadFailure;
 import org.waggle.driver.dataset.reader.RowColumns;
@@ -49,9 +50,9 @@ public record ParquetRows(ParquetFiles footers, Dataset<Row> located, StructType
                 .toArray(Column[]::new));
     }
 
-    /** Returns a reader that takes nanosecond timestamps as integers. Spark refuses them even in unused columns. */
+    /** Returns a reader that takes nanosecond timestamps as integers. */
     public static DataFrameReader reader(SparkSession spark) {
-        spark.conf().set("spark.sql.legacy.parquet.nanosAsLong", "true");
+        spark.conf().set(NanosecondColumns.AS_INTEGERS, "true");
         return spark.read();
     }
 

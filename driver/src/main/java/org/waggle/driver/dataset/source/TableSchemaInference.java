@@ -1,11 +1,12 @@
 package org.waggle.driver.dataset.source;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.BooleanSupplier;
@@ -18,11 +19,6 @@ import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.functions;
-import org.apache.spark.sql.types.ArrayType;
-import org.apache.spark.sql.types.BinaryType;
-import org.apache.spark.sql.types.BooleanType;
-import org.apache.spark.sql.types.DataType;
-import org.apache.spark.sql.types.NumericType;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.waggle.common.failure.FailureKind;
@@ -39,7 +35,7 @@ import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.driver.spark.Transfers;
 import org.waggle.executor.task.Table;
 
-/** Infers column roles from a table's schema, for recipes that name only the table. */
+/** Infers column roles from the schema of a table or of Parquet files, for recipes that name no columns. */
 public final class TableSchemaInference {
 
     /**
@@ -68,26 +64,45 @@ public final class TableSchemaInference {
 
     /** Returns the column of each role in a table. Reads rows only where the types do not decide. */
     public static SortedMap<String, String> columns(Dataset<Row> rows, String path) {
-        List<StructField> json = Stream.of(rows.schema().fields())
-                .filter(TableSchemaInference::isJson)
-                .toList();
-        ObjectNode types = (ObjectNode) sample(rows.schema());
-        json.forEach(field -> types.putNull(field.name()));
-        Schema schema = new Schema().addTypes(types);
-        if (!json.isEmpty()) {
-            Source.Encoded encoded = encoded(rows, json);
-            decode(selected(rows.limit(SAMPLED_ROWS), encoded).toLocalIterator(), encoded.decoder(), schema::addTypes);
-        }
-        return DatasetFormats.roles(schema, path, column -> measure(rows, column, schema));
+        return columns(rows, path, () -> false);
+    }
+
+    /** As {@link #columns(Dataset, String)}, but finds the images of a table if the model generates images. */
+    public static SortedMap<String, String> columns(Dataset<Row> rows, String path, BooleanSupplier generatesImages) {
+        return detection(List.of(rows.schema()), reader -> reader.accept(rows)).roles(path, generatesImages);
     }
 
     /** Returns the column of each role from the types alone. A JSON column counts as a list, as most are. */
     public static SortedMap<String, String> columns(StructType types, String path) {
-        ObjectNode samples = (ObjectNode) sample(types);
-        Stream.of(types.fields())
-                .filter(TableSchemaInference::isJson)
-                .forEach(field -> samples.putArray(field.name()).add(Schema.ANY_TEXT));
+        ObjectNode samples = (ObjectNode) new Schema().addTypes(types).samples();
+        jsonColumns(List.of(types))
+                .keySet()
+                .forEach(name -> samples.putArray(name).add(Schema.ANY_TEXT));
         return DatasetFormats.roles(new Schema().addTypes(samples), path);
+    }
+
+    /**
+     * Prepares to detect the columns of a table.
+     *
+     * @param types its schema, or those of its files
+     * @param rows passes the table to a reader; called only where the types do not decide, so it may start Spark
+     */
+    static ColumnDetection detection(List<StructType> types, Consumer<Consumer<Dataset<Row>>> rows) {
+        Map<String, StructField> json = jsonColumns(types);
+        Schema schema = new Schema();
+        types.forEach(schema::addTypes);
+        json.keySet().forEach(((ObjectNode) schema.samples())::putNull);
+        if (!json.isEmpty()) {
+            rows.accept(table -> {
+                Source.Encoded encoded = encoded(table, List.copyOf(json.values()));
+                decode(
+                        selected(table.limit(SAMPLED_ROWS), encoded).toLocalIterator(),
+                        encoded.decoder(),
+                        schema::addTypes);
+            });
+        }
+        return new ColumnDetection(
+                schema, names -> rows.accept(table -> names.forEach(name -> measure(table, name, json, schema))));
     }
 
     /** Whether these columns pass a test in one of a table's first rows. */
@@ -102,8 +117,13 @@ public final class TableSchemaInference {
         return first.stream().anyMatch(test);
     }
 
-    private static boolean isJson(StructField field) {
-        return JsonColumns.paths(field).contains("") || ColumnText.isVariant(field.dataType());
+    private static Map<String, StructField> jsonColumns(List<StructType> types) {
+        Map<String, StructField> json = new LinkedHashMap<>();
+        types.stream()
+                .flatMap(type -> Stream.of(type.fields()))
+                .filter(field -> JsonColumns.paths(field).contains("") || ColumnText.isVariant(field.dataType()))
+                .forEach(field -> json.putIfAbsent(field.name(), field));
+        return json;
     }
 
     private static Source.Encoded encoded(Dataset<Row> rows, List<StructField> fields) {
@@ -135,11 +155,12 @@ public final class TableSchemaInference {
         }));
     }
 
-    private static void measure(Dataset<Row> rows, String name, Schema schema) {
+    private static void measure(Dataset<Row> rows, String name, Map<String, StructField> json, Schema schema) {
         Column column = functions.col("`" + name.replace("`", "``") + "`");
         Dataset<Row> present = rows.where(column.isNotNull());
-        if (isJson(rows.schema().apply(name))) {
-            schemas(present, rows.schema().apply(name)).forEach(schema::addAll);
+        StructField asJson = json.get(name);
+        if (asJson != null) {
+            schemas(present, asJson).forEach(schema::addAll);
         } else if (schema.sample(name).isArray()) {
             present.select(functions.size(column))
                     .distinct()
@@ -153,21 +174,14 @@ public final class TableSchemaInference {
         }
     }
 
-    /** As {@link #columns(Dataset, String)}, but finds the images of a table if the model generates images. */
-    public static SortedMap<String, String> columns(Dataset<Row> rows, String path, BooleanSupplier generatesImages) {
-        return new ImageColumns(new Schema().addTypes(sample(rows.schema())))
-                .roles(path, generatesImages)
-                .orElseGet(() -> columns(rows, path));
-    }
-
     /** Returns the column that has a table's images, by its name and type. */
     public static Optional<String> imageColumn(StructType types) {
-        return new ImageColumns(new Schema().addTypes(sample(types))).image();
+        return new ImageColumns(new Schema().addTypes(types)).image();
     }
 
     /** Returns the column with the images that a table's prompts show, by its name and type. */
     public static Optional<String> promptImageColumn(StructType types) {
-        return PromptImageColumn.of(new Schema().addTypes(sample(types)));
+        return PromptImageColumn.of(new Schema().addTypes(types));
     }
 
     /** Returns a query's DataFrame without reading any rows. */
@@ -183,22 +197,5 @@ public final class TableSchemaInference {
                             e)
                     : ReadFailure.of(path, e);
         }
-    }
-
-    private static JsonNode sample(DataType type) {
-        if (type instanceof ArrayType list) {
-            return JsonNodeFactory.instance.arrayNode().add(sample(list.elementType()));
-        }
-        if (type instanceof StructType struct) {
-            ObjectNode object = JsonNodeFactory.instance.objectNode();
-            for (StructField field : struct.fields()) {
-                object.set(field.name(), sample(field.dataType()));
-            }
-            return object;
-        }
-        if (type instanceof BinaryType) {
-            return Schema.ANY_BINARY;
-        }
-        return type instanceof NumericType || type instanceof BooleanType ? Schema.ANY_SCALAR : Schema.ANY_TEXT;
     }
 }

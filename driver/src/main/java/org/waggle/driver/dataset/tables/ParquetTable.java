@@ -2,14 +2,13 @@ package org.waggle.driver.dataset.tables;
 
 import java.util.List;
 import org.apache.hadoop.fs.Path;
-import org.apache.parquet.hadoop.ParquetFileReader;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.reader.NanosecondColumns;
-import org.waggle.driver.dataset.reader.ParquetSchema;
+import org.waggle.driver.dataset.reader.ParquetFiles;
 import org.waggle.driver.dataset.source.ParquetRows;
 
 /**
@@ -24,7 +23,8 @@ record ParquetTable(Storage storage, String glob, List<Path> files) {
         Dataset<Row> rows = ParquetRows.reader(spark).parquet(glob);
         List<NanosecondColumns> kinds = files.stream()
                 .filter(file -> file.getName().endsWith(".parquet") && storage.length(file) > 0)
-                .map(this::nanosecondColumns)
+                .map(file -> NanosecondColumns.of(
+                        ParquetFiles.metadata(storage, file).getFileMetaData().getSchema()))
                 .distinct()
                 .toList();
         if (kinds.size() > 1) {
@@ -34,13 +34,5 @@ record ParquetTable(Storage storage, String glob, List<Path> files) {
                     Storage.shown(files.get(0).getParent()));
         }
         return kinds.isEmpty() ? rows : kinds.get(0).restore(rows);
-    }
-
-    private NanosecondColumns nanosecondColumns(Path file) {
-        return Storage.reading(file, () -> {
-            try (ParquetFileReader reader = new ParquetSchema(storage, file).open()) {
-                return NanosecondColumns.of(reader.getFileMetaData().getSchema());
-            }
-        });
     }
 }

@@ -156,7 +156,7 @@ public final class RunResolutionContext implements ResolutionContext {
     }
 
     private FileSchemaInference schemaInference(String path) {
-        return new FileSchemaInference(storage, path, this::generatesImages, scans);
+        return new FileSchemaInference(storage, path, this::generatesImages, scans, settings);
     }
 
     @Override
@@ -329,21 +329,12 @@ public final class RunResolutionContext implements ResolutionContext {
 
     /** Even the first rows of a query can take a pass over its tables. */
     private <T> T scanning(String path, Function<SparkSession, T> infer) {
-        return scans.isPresent() ? scans.get().detectingColumns(path, infer) : withTables(infer);
+        return Scans.detectingColumns(scans, settings, path, infer);
     }
 
     /** Computes with a session that sees the catalogs' tables, which is started and stopped if none runs. */
     <T> T withTables(Function<SparkSession, T> infer) {
-        Optional<SparkSession> running = SparkSessions.running();
-        if (running.isPresent()) {
-            return infer.apply(running.get());
-        }
-        SparkSession catalogs = SparkSessions.catalogs(settings);
-        try {
-            return infer.apply(catalogs);
-        } finally {
-            catalogs.stop();
-        }
+        return SparkSessions.withCatalogs(settings, infer);
     }
 
     @Override

@@ -17,6 +17,7 @@ import org.apache.parquet.hadoop.example.ExampleParquetWriter;
 import org.apache.parquet.io.LocalOutputFile;
 import org.apache.parquet.schema.MessageType;
 import org.apache.parquet.schema.MessageTypeParser;
+import org.apache.spark.SparkConf;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,7 +37,7 @@ class ImageLookTest {
     private Path folder;
 
     private FileSchemaInference look() {
-        return new FileSchemaInference(storage, folder.toString(), () -> true, Optional.empty());
+        return new FileSchemaInference(storage, folder.toString(), () -> true, Optional.empty(), new SparkConf());
     }
 
     private ImageLayout layout() {
