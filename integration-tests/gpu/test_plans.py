@@ -16,12 +16,12 @@ from support.cli import ROOT
 MICRO_BATCH_TOKENS = 8192
 RESOURCE = 4
 # Stands in for the Hub's client: hf download --revision main --cache-dir CACHE -- acme/large FILES
-_HF = """#!/bin/sh
+_PYTHON = """#!/bin/sh
 PATH=/usr/bin:/bin
 cache="$5/models--acme--large"
 mkdir -p "$cache/refs" "$cache/snapshots/{commit}"
 printf %s {commit} > "$cache/refs/main"
-shift 7
+shift 5
 for file; do
   echo "$file" >> "{requested}"
   if [ -f "{model}/$file" ]; then ln -sf "{model}/$file" "$cache/snapshots/{commit}/"; fi
@@ -122,8 +122,8 @@ def test_full_fine_tuning_that_cannot_fit_is_refused_before_anything_is_loaded(s
 
 def test_a_hub_model_that_cannot_fit_is_refused_before_its_weights_are_requested(sized, tmp_path):
     case = Case("qwen3-8b", "full", 44, 1024, 512, problems=32, settings={"models.policy.path": "acme/large"})
-    (tmp_path / "hf").write_text(_HF.format(model=case.model(), requested=tmp_path / "requested", commit="a" * 40))
-    (tmp_path / "hf").chmod(0o755)
+    (tmp_path / "python3").write_text(_PYTHON.format(model=case.model(), requested=tmp_path / "requested", commit="a" * 40))
+    (tmp_path / "python3").chmod(0o755)
     variables = sized.jvm.java.util.HashMap()
     variables.update({"PATH": str(tmp_path), "HF_HOME": str(tmp_path)})
     environment = sized.jvm.org.waggle.common.storage.UserEnvironment

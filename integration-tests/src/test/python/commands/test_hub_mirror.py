@@ -23,6 +23,7 @@ class Mirror(HubHandler):
     commit = COMMIT
 
     def respond(self):
+        self.server.requests.append(self.path)
         if limit := next((part for part in self.server.limits if part in self.path), None):
             self.send_response(429)
             self.send_header("RateLimit", f'"api";r=0;t={self.server.limits.pop(limit)}')
@@ -40,9 +41,14 @@ def limits():
 
 
 @pytest.fixture
-def hub(tmp_path, limits):
+def requests():
+    return []
+
+
+@pytest.fixture
+def hub(tmp_path, limits, requests):
     with ThreadingHTTPServer(("127.0.0.1", 0), Mirror) as server:
-        server.limits = limits
+        server.limits, server.requests = limits, requests
         threading.Thread(target=server.serve_forever, daemon=True).start()
         yield {"HF_ENDPOINT": f"http://127.0.0.1:{server.server_port}", "HF_HUB_CACHE": str(tmp_path), "HF_HUB_OFFLINE": "0"}
         server.shutdown()
@@ -57,10 +63,10 @@ def test_a_mirror_needs_no_tree_listing(hub, tmp_path):
 
 @pytest.mark.parametrize(
     ("answers", "waits"),
-    [({"/tree/": 22}, [23]), ({"/api/models/": 0, "/revision/": 1}, [2])],
-    ids=["the client waits beyond the deadline for a response", "the client gives up"],
+    [({"/model.safetensors": 1}, []), ({"/api/models/": 0, "/revision/": 1}, [1, 2])],
+    ids=["for a file, by the client", "for the list of files, by Waggle"],
 )
-def test_a_rate_limited_download_waits_and_says_so(answers, waits, hub, limits, tmp_path):
+def test_a_rate_limited_download_waits(answers, waits, hub, limits, tmp_path):
     limits.update(answers)
     variables = environment(WAGGLE_PYTHON=sys.executable, HF_HUB_DOWNLOAD_TIMEOUT="1", **hub)
 
@@ -73,16 +79,44 @@ def test_a_rate_limited_download_waits_and_says_so(answers, waits, hub, limits, 
     assert (tmp_path / "models--acme--tiny/snapshots" / COMMIT / "model.safetensors").read_bytes() == FILES["model.safetensors"]
 
 
-def test_an_executor_gives_up_on_a_hub_that_never_responds(tmp_path):
-    script = ROOT / "executor/src/main/resources/org/waggle/executor/hub/hub_files.py"
+def test_what_another_client_left_out_is_downloaded_and_then_no_request_is_needed(hub, requests, tmp_path):
+    snapshot = tmp_path / "models--acme--tiny/snapshots" / COMMIT
+    snapshot.mkdir(parents=True)
+    for name in FILES.keys() - {"tokenizer_config.json"}:
+        (snapshot / name).write_bytes(FILES[name])
+    command = (LAUNCHER, "tokenize", "--model", f"acme/tiny@{COMMIT}")
+
+    run(*command, cwd=tmp_path, WAGGLE_PYTHON=sys.executable, **hub)
+    requests.clear()
+    run(*command, cwd=tmp_path, WAGGLE_PYTHON=sys.executable, **hub)
+
+    assert (snapshot / "tokenizer_config.json").read_bytes() == FILES["tokenizer_config.json"]
+    assert requests == []
+
+
+def script(*arguments, **variables):
+    """Returns the exit code and the last line of the script that Java runs."""
+    command = [sys.executable, ROOT / "executor/src/main/resources/org/waggle/executor/hub/hub_download.py", *arguments]
+    result = subprocess.run(command, env=environment(**variables), capture_output=True, text=True, timeout=TIMEOUT_SECONDS)
+    return result.returncode, result.stdout.splitlines()[-1]
+
+
+def test_the_size_of_a_download_leaves_out_what_is_cached(hub, tmp_path):
+    model = (f"acme/tiny@{COMMIT}", tmp_path)
+    script("model", *model, "config.json", **hub)
+
+    assert script("size", *model, "config.json", "*.safetensors", **hub) == (0, str(len(FILES["model.safetensors"])))
+
+
+@pytest.mark.parametrize(("command", "seconds"), [("files", 1), ("rest", 1), ("model", 21)])
+def test_a_hub_that_never_responds_is_given_up(command, seconds, tmp_path):
     with socket.create_server(("127.0.0.1", 0)) as silent:
-        address = f"http://127.0.0.1:{silent.getsockname()[1]}"
-        variables = environment(HF_ENDPOINT=address, HF_HUB_OFFLINE="0", HF_HUB_ETAG_TIMEOUT="1")
-        command = [sys.executable, script, "acme/tiny", COMMIT, tmp_path, "model.safetensors"]
+        variables = {"HF_ENDPOINT": f"http://127.0.0.1:{silent.getsockname()[1]}", "HF_HUB_OFFLINE": "0"}
+        variables |= {"HF_HUB_ETAG_TIMEOUT": "1", "HF_HUB_DOWNLOAD_TIMEOUT": "1"}
 
-        result = subprocess.run(command, env=variables, capture_output=True, text=True, timeout=TIMEOUT_SECONDS)
+        outcome = script(command, f"acme/tiny@{COMMIT}", tmp_path, "model.safetensors", **variables)
 
-    assert (result.returncode, result.stderr.splitlines()[-1]) == (1, "Error: no response within 1 s")
+    assert outcome == (1, f"no response within {seconds} s")
 
 
 def test_trainers_download_from_it_and_then_work_offline(hub, tmp_path):

@@ -20,7 +20,7 @@ import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.config.ModelConfig;
 
-/** A folder stands in for the Hub's organization {@code acme}, and shell scripts for its clients. */
+/** A folder stands in for the Hub's organization {@code acme}, and a shell script for Python with its client. */
 record FakeHub(Path root) {
     static final String COMMIT = "a".repeat(40);
 
@@ -28,37 +28,30 @@ record FakeHub(Path root) {
             Path.of("../executor/src/test/resources/golden/models").toAbsolutePath();
 
     /** Links files, since some are sparse and huge. */
-    private static final String HF = """
+    private static final String PYTHON = """
             #!/bin/sh
             PATH=/usr/bin:/bin
-            model=${7#acme/}
+            if [ "$3" = size ]; then echo 1000; exit; fi
+            model=${4#acme/}
+            model=${model%@*}
             echo "$model" >> "$HUB/calls"
-            cd "$HUB/$model" || { echo "Error: Repository not found."; exit 1; }
-            cache="$5/models--acme--$model"
-            mkdir -p "$cache/refs" "$cache/snapshots/$MAIN"
+            cd "$HUB/$model" || { echo "Repository not found."; exit 1; }
+            cache="$5/models--acme--$model" lists="$5/.locks/waggle-models/models--acme--$model"
+            mkdir -p "$cache/refs" "$cache/snapshots/$MAIN" "$lists"
             printf %s "$MAIN" > "$cache/refs/main"
-            shift 7
+            echo "{\\"files\\": {$(printf '"%s": null\\n' * | paste -sd,)}}" > "$lists/$MAIN.json"
+            shift 5
             for file; do
               echo "$model/$file" >> "$HUB/requested"
               if [ -f "$file" ]; then ln -sf "$PWD/$file" "$cache/snapshots/$MAIN/"; fi
             done
             """;
 
-    /** Tells a limited cache the size of a download, and leaves the download itself to {@code hf}. */
-    private static final String PYTHON = """
-            #!/bin/sh
-            case "$2" in *missing_bytes*) echo "bytes: 1000" ;; *) exit 99 ;; esac
-            """;
-
     /** Makes this process use the Hub, with an empty cache and further variables. */
     void use(Map<String, String> further) throws IOException {
         Files.createDirectories(root);
-        for (Map.Entry<String, String> script :
-                Map.of("hf", HF, "python", PYTHON).entrySet()) {
-            Files.setPosixFilePermissions(
-                    Files.writeString(root.resolve(script.getKey()), script.getValue()),
-                    PosixFilePermissions.fromString("rwx------"));
-        }
+        Files.setPosixFilePermissions(
+                Files.writeString(root.resolve("python"), PYTHON), PosixFilePermissions.fromString("rwx------"));
         Files.writeString(root.resolve("calls"), "");
         Files.writeString(root.resolve("requested"), "");
         Map<String, String> variables = new TreeMap<>(further);

@@ -33,9 +33,16 @@ public record HubCache(Path root) {
         return root.resolve(pinned.folderName()).resolve("snapshots").resolve(pinned.revision());
     }
 
-    /** Returns the names of all files of a commit; empty if no client has stored that list, or it is unreadable. */
+    /**
+     * Returns the names of all files of a commit; empty unless the library or our script has stored a readable list.
+     */
     public Optional<List<String>> listing(HubId pinned) {
-        Path tree = root.resolve(pinned.folderName()).resolve("trees").resolve(pinned.revision() + ".json");
+        String file = pinned.revision() + ".json";
+        return listing(root.resolve(Path.of(pinned.folderName(), "trees", file)))
+                .or(() -> listing(root.resolve(Path.of(".locks/waggle-models", pinned.folderName(), file))));
+    }
+
+    private static Optional<List<String>> listing(Path tree) {
         try {
             return Optional.of(Json.parse(Files.readAllBytes(tree)).path("files"))
                     .filter(JsonNode::isObject)

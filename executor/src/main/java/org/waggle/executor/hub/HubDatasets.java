@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.slf4j.LoggerFactory;
-import org.waggle.common.architecture.Script;
 import org.waggle.common.failure.RunException;
 
 /**
@@ -42,15 +41,8 @@ public record HubDatasets(HubEnvironment environment) {
         String root = environment.cache().root().toString();
         LoggerFactory.getLogger(HubDatasets.class)
                 .info("There is no file or folder {}, so it is downloaded from the Hugging Face Hub to {}", id, root);
-        String script = Script.of(HubDatasets.class, "hub_dataset.py").source();
-        HubClient client = new HubClient(environment, () -> Files.exists(receipt(id)), reason -> failed(id, reason));
-        List<List<String>> commands = client.pythons()
-                .map(python ->
-                        List.of(python, "-c", script, id, root, receipt(id).toString()))
-                .toList();
-        if (!client.runFirst(commands)) {
-            throw failed(id, "it needs pip install huggingface_hub");
-        }
+        new HubClient(environment, List.of(), HubClient.PATIENT, reason -> failed(id, reason))
+                .run("dataset", id, List.of(receipt(id).toString()));
         return cached(id).orElseThrow(() -> failed(id, "it left no folder"));
     }
 

@@ -96,7 +96,6 @@ public record HubModels(Storage storage, HubEnvironment environment) {
                 .filter(patterns -> !patterns.isEmpty())
                 .ifPresent(fetch);
         require(pinned, weights(pinned));
-        new OptionalHubFiles(environment, pinned).markComplete();
     }
 
     /** Returns whether a model's small files suffice to plan its memory. */

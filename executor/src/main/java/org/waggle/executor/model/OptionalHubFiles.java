@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,7 +20,6 @@ import org.waggle.executor.hub.HubDownloader;
 import org.waggle.executor.hub.HubEnvironment;
 import org.waggle.executor.hub.HubId;
 import org.waggle.executor.model.storage.BaseFingerprint;
-import org.waggle.executor.model.storage.MultimodalNames;
 import org.waggle.executor.prompt.ChatTemplate;
 
 /**
@@ -50,8 +48,8 @@ record OptionalHubFiles(HubEnvironment environment, HubId pinned) {
     private static final Map<Path, List<Warning>> CHECKED = new ConcurrentHashMap<>();
 
     /**
-     * Downloads the model's metadata files if the cache may lack any. If the download is not possible, keeps a warning
-     * that names the missing files.
+     * Downloads the model's metadata files, unless the cache is known to have all. If the download is not possible,
+     * keeps a warning that names the missing files.
      *
      * @throws RunException if a file that decides the prompt format is known to be missing
      */
@@ -59,18 +57,10 @@ record OptionalHubFiles(HubEnvironment environment, HubId pinned) {
         if (CHECKED.containsKey(snapshot())) {
             return;
         }
-        List<String> doubtful = listing().isEmpty() ? doubtful() : List.of();
-        List<Warning> warnings = new ArrayList<>();
-        if (!doubtful.isEmpty() || !missing().isEmpty() || lacksProcessor()) {
-            boolean downloaded = download(metadata);
-            report(missing()).ifPresent(warnings::add);
-            if (!doubtful.isEmpty() && !downloaded) {
-                warnings.add(ModelWarning.INCOMPLETE_CACHED_MODEL.of(
-                        "the cached copy of %s has no %s, and the Hub cannot be asked whether the model has a chat template or further stop tokens (run: %s)"
-                                .formatted(pinned, String.join(" or ", doubtful), command(doubtful))));
-            }
-        }
-        CHECKED.put(snapshot(), List.copyOf(warnings));
+        boolean isComplete = listing().isPresent() && missing(metadata).isEmpty();
+        CHECKED.put(
+                snapshot(),
+                isComplete || download(metadata) ? List.of() : gaps().stream().toList());
     }
 
     /** Returns the warnings that {@link #complete} has kept. */
@@ -78,28 +68,30 @@ record OptionalHubFiles(HubEnvironment environment, HubId pinned) {
         return CHECKED.getOrDefault(snapshot(), List.of());
     }
 
-    /** Records that this process has asked the Hub for all files. */
-    void markComplete() {
-        CHECKED.put(snapshot(), List.of());
-    }
-
-    private Optional<Warning> report(List<String> missing) {
+    private Optional<Warning> gaps() {
+        List<String> missing = missing(
+                Stream.concat(PROMPT_FILES.stream(), OTHER_FILES.stream()).toList());
         if (missing.stream().anyMatch(PROMPT_FILES::contains)) {
             throw RunException.input(
                     "Cannot read model %s: its cached copy lacks %s, which cannot be downloaded now (with network access"
                             + " and without HF_HUB_OFFLINE, run: %s)",
                     pinned, String.join(", ", missing), command(missing));
         }
-        return missing.isEmpty()
+        List<String> files = listing().isPresent() ? missing : doubtful();
+        String gap = listing().isPresent()
+                ? "lacks " + String.join(", ", files)
+                : "has no %s, and the Hub cannot be asked whether the model has a chat template or further stop tokens"
+                        .formatted(String.join(" or ", files));
+        return files.isEmpty()
                 ? Optional.empty()
-                : Optional.of(ModelWarning.INCOMPLETE_CACHED_MODEL.of("the cached copy of %s lacks %s (run: %s)"
-                        .formatted(pinned, String.join(", ", missing), command(missing))));
+                : Optional.of(ModelWarning.INCOMPLETE_CACHED_MODEL.of(
+                        "the cached copy of %s %s (run: %s)".formatted(pinned, gap, command(files))));
     }
 
     private boolean download(List<String> metadata) {
         try {
             if (!environment.isOffline()) {
-                new HubDownloader(environment).download(pinned, metadata);
+                new HubDownloader(environment).completeIfReachable(pinned, metadata);
             }
             return !environment.isOffline();
         } catch (RunException e) {
@@ -110,18 +102,12 @@ record OptionalHubFiles(HubEnvironment environment, HubId pinned) {
         }
     }
 
-    /** Text needs no processor, so its absence is reported only at the first image. */
-    private boolean lacksProcessor() {
-        return json(ModelFolder.CONFIG).has("vision_config")
-                && MultimodalNames.PROCESSOR_FILES.stream()
-                        .noneMatch(file -> Files.exists(snapshot().resolve(file)));
-    }
-
-    private List<String> missing() {
+    /**
+     * Returns those of the files, and of the additional templates, that the Hub is known to have and the cache lacks.
+     */
+    private List<String> missing(List<String> files) {
         return listing().orElse(List.of()).stream()
-                .filter(file -> PROMPT_FILES.contains(file)
-                        || OTHER_FILES.contains(file)
-                        || file.startsWith(ChatTemplate.ADDITIONAL_FOLDER))
+                .filter(file -> files.contains(file) || file.startsWith(ChatTemplate.ADDITIONAL_FOLDER))
                 .filter(file -> !Files.exists(snapshot().resolve(file)))
                 .toList();
     }

@@ -37,7 +37,7 @@ class ExecutorSnapshotsTest {
             #!/bin/sh
             PATH=/usr/bin:/bin
             cd "$(dirname "$0")"
-            snapshot="$5/models--acme--tiny/snapshots/$4"
+            snapshot="$5/models--acme--tiny/snapshots/${4#*@}"
             shift 5
             for file; do
               install -D "hub/$file" "$snapshot/$file" || exit 1
@@ -130,13 +130,7 @@ class ExecutorSnapshotsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "exit 99",
-                "echo Error: 401 Unauthorized; exit 1",
-                "echo 429 Too Many Requests. Retry after 86400 seconds; exit 1",
-                "echo Rate limited. Waiting 86400.0s; exec /bin/sleep 86400"
-            })
+    @ValueSource(strings = {"exit 99", "echo 401 Unauthorized; exit 1", "echo 86400; exit 98"})
     @Tag("slow")
     void theDriverStandsInForADownloadThatFailsOrMustWait(String script) throws IOException {
         python("#!/bin/sh\n" + script);

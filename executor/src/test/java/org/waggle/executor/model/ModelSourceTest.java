@@ -28,21 +28,25 @@ import org.waggle.executor.hub.HubId;
 import org.waggle.executor.inference.ModelLoader;
 import org.waggle.executor.model.peft.AdapterConfig;
 
-/** A shell script stands in for {@code hf}, and a folder for the hub. */
+/** A shell script stands in for Python with the client, and a folder for the hub. */
 @Tag("slow")
 class ModelSourceTest {
     private static final String OLD = "a".repeat(40);
     private static final String NEW = "b".repeat(40);
-    private static final String HF = """
+    private static final String PYTHON = """
             #!/bin/sh
             PATH=/usr/bin:/bin
-            echo "$7@$3" >> "$HUB/calls"
-            cd "$HUB/${7#acme/}" || { echo "Error: Repository not found."; echo "More advice."; exit 1; }
-            cache="$5/models--acme--${7#acme/}" commit=$3
-            mkdir -p "$cache/refs"
-            if [ "$3" = main ]; then commit=$MAIN; printf %s "$MAIN" > "$cache/refs/main"; fi
+            name=${4%@*} commit=${4#*@}
+            if [ "$name" = "$4" ]; then commit=main; fi
+            echo "$name@$commit" >> "$HUB/calls"
+            cd "$HUB/${name#acme/}" || { echo "Repository not found."; exit 1; }
+            folder=models--acme--${name#acme/}
+            cache="$5/$folder" lists="$5/.locks/waggle-models/$folder"
+            mkdir -p "$cache/refs" "$lists"
+            if [ "$commit" = main ]; then commit=$MAIN; printf %s "$MAIN" > "$cache/refs/main"; fi
             mkdir -p "$cache/snapshots/$commit"
-            shift 7
+            echo "{\\"files\\": {$(printf '"%s": null\\n' * | paste -sd,)}}" > "$lists/$commit.json"
+            shift 5
             for file; do if [ -f "$file" ]; then cp "$file" "$cache/snapshots/$commit/"; fi; done
             """;
 
@@ -58,7 +62,7 @@ class ModelSourceTest {
     @BeforeEach
     void publishAModel() throws IOException {
         Files.move(GoldenModels.copy("models/qwen3", hub), hub.resolve("qwen3"));
-        script("hf", HF);
+        script("python3", PYTHON);
         Files.createFile(hub.resolve("calls"));
         environment.putAll(Map.of("HUB", hub.toString(), "PATH", home.toString(), "HF_HOME", home.toString()));
         set("MAIN", OLD);
@@ -152,11 +156,20 @@ class ModelSourceTest {
     @Test
     void aSnapshotThatLacksOnlyUnneededFilesIsComplete() throws IOException {
         cacheWithoutTheTemplate();
-        list("merges.txt");
+        list("README.md");
 
         open("acme/qwen3");
 
         assertThat(calls()).isEmpty();
+    }
+
+    @Test
+    void aListedFileThatDecidesNothingMayBeMissingOffline() throws IOException {
+        cacheWithoutTheTemplate();
+        list("merges.txt");
+        set("HF_HUB_OFFLINE", "1");
+
+        assertThat(open("acme/qwen3").hints()).isEmpty();
     }
 
     /** As after {@code hf download --include '*.json' '*.safetensors'}. */
@@ -228,7 +241,10 @@ class ModelSourceTest {
     }
 
     @Test
-    void aPythonWithoutTheLibraryFallsBackToHfAndThenToInstructions() throws IOException {
+    void aPythonWithoutTheLibraryFallsBackToThatOfHfAndThenToInstructions() throws IOException {
+        Path tools = Files.createDirectories(home.resolve("tools"));
+        Files.move(home.resolve("python3"), tools.resolve("python3"));
+        Files.createSymbolicLink(home.resolve("hf"), script("tools/hf", ""));
         set("WAGGLE_PYTHON", script("python", "#!/bin/sh\nexit 99\n").toString());
         assertThat(ModelSource.resolve(storage, "acme/qwen3").hub()).contains(new HubId("acme/qwen3", OLD));
 
@@ -239,7 +255,7 @@ class ModelSourceTest {
     @Test
     void sparksPythonDownloadsIfWagglesLacksTheLibrary() throws IOException {
         set("WAGGLE_PYTHON", script("python", "#!/bin/sh\nexit 99\n").toString());
-        Path python = script("spark-python", "#!/bin/sh\necho Error: was asked for $3\nexit 1\n");
+        Path python = script("spark-python", "#!/bin/sh\necho was asked for $4\nexit 1\n");
         HubEnvironment.useSparkSettings(Map.of("spark.pyspark.python", python.toString()));
         try {
             assertThatThrownBy(() -> open("acme/qwen3")).hasMessageContaining("was asked for acme/qwen3");

@@ -43,6 +43,9 @@ class JdbcServerTest {
             if (url.endsWith("guest")) {
                 throw new SQLException("FATAL: password authentication failed", "28P01");
             }
+            if (url.endsWith("absent")) {
+                throw new SQLException("Connection refused", "08001");
+            }
             if (ATTEMPTS.incrementAndGet() <= 10) {
                 throw new SQLException("FATAL: sorry, too many clients already", "53300");
             }
@@ -80,6 +83,13 @@ class JdbcServerTest {
         }
         assertThat(ATTEMPTS).hasValue(74);
         assertThat(MOST_OPEN).hasValueBetween(1, 3);
+    }
+
+    @Test
+    @Tag("slow")
+    void aServerThatHasNeverAnsweredIsGivenUp() {
+        assertThatThrownBy(() -> as("absent").query("SELECT 1"))
+                .hasMessageStartingWith("Cannot connect to jdbc:crowded: Connection refused (tried for ");
     }
 
     @Test
