@@ -68,18 +68,14 @@ def failure(outcome) -> str:
 
 
 def commands() -> dict[str, list[object]]:
-    maze = json.dumps({"environment": "maze", "episodes": {"max-turns": 1}})
     search = ["--sampler", "{type: best-of-n, n: 64}", "--reward", reward_model()]
-    problems = ["--problems", 32, "--samples", 8]
     return {
         "generate": ["generate", writer(), "1+1=", "--samples", 256],
         "search": ["generate", writer(), "1+1=", "--samples", 4, *search],
-        "evaluate": ["evaluate", writer(), "--task", "addition", "--reward", "exact-match", *problems],
-        "episodes": ["evaluate", writer(), "--task", "maze", "--environment", maze, "--reward", "environment", *problems],
     }
 
 
-@pytest.mark.parametrize("name", [pytest.param("generate", marks=pytest.mark.slice), "search", "evaluate", "episodes"])
+@pytest.mark.parametrize("name", [pytest.param("generate", marks=pytest.mark.slice), "search"])
 def test_a_command_fits_the_gpu_unless_its_flag_asks_for_more_slots(sized, name):
     command = [*commands()[name], *LONG, "--gpu", SMALL]
     sized.select(SMALL)
@@ -90,6 +86,18 @@ def test_a_command_fits_the_gpu_unless_its_flag_asks_for_more_slots(sized, name)
     assert_sized_to_fit(fitted)
     assert flags == ["--slots", "--max-tokens", "--precision"]
     assert all(f"{flag}=" in sized.execute(command[0], "--help").out for flag in flags)
+
+
+MAZE = json.dumps({"environment": "maze", "episodes": {"max-turns": 1}})
+TASKS = {"turns": ["addition", "--reward", "exact-match"], "episodes": ["maze", "--environment", MAZE, "--reward", "environment"]}
+
+
+@pytest.mark.parametrize("name", TASKS)
+def test_a_task_is_evaluated_with_the_slots_that_fit(sized, name):
+    command = ["evaluate", writer(), "--task", *TASKS[name], "--problems", 32, "--samples", 8, *LONG]
+
+    assert_sized_to_fit(sized.on_spark(*command, gpu=SMALL).succeeded())
+    assert cache_bytes(sized.on_spark(*command, "--slots", 4, gpu=SMALL).succeeded()) < GIB / 4
 
 
 def test_a_recipe_for_a_larger_gpu_is_evaluated_with_fewer_slots(sized, tmp_path):

@@ -94,13 +94,12 @@ class CommandsIT {
     void evaluateMeasuresAModelOnAnyTask() {
         String task = "{type: addition, min-operand: 1, max-operand: 20, max-sum: 20, prompt: '{a}+{b}=', held-out: 16,"
                 + " demonstration-noise: 0}";
-        Waggle.Outcome outcome =
-                Waggle.run("evaluate", "--model", run, "--task", task, "--samples=4", "--max-tokens=3", "--json");
+        Waggle.Outcome outcome = Waggle.spark(
+                "local[1]", "evaluate", "--model", run, "--task", task, "--samples=4", "--max-tokens=3", "--json");
 
         assertThat(done(outcome))
                 .containsPattern("(?s)\"maj@1\" : .*\"maj@4\" : .*\"pass@1\" : .*\"pass@4\" : ")
                 .containsPattern("\"mean\" : [01][.][0-9]+,\\s+\"standard_error\" : [0-9.E-]+");
-        assertThat(outcome.err()).contains("16 of 16 problems");
     }
 
     /** A task whose problems are in files. */
@@ -145,7 +144,7 @@ class CommandsIT {
                 .containsExactlyInAnyOrder("maj@1", "maj@2", "maj@4", "pass@1", "pass@2", "pass@4");
         assertThat(measured.at("/pass@4/mean").doubleValue())
                 .isBetween(measured.at("/pass@1/mean").doubleValue(), 1.0);
-        assertThat(outcome.err()).contains("2 to train on, 3 held out", "3 of 3 problems");
+        assertThat(outcome.err()).contains("2 to train on, 3 held out");
     }
 
     @Test

@@ -104,7 +104,8 @@ class SearchIT {
     @Test
     void evaluateReportsTheCostOfASearch() {
         String task = "{type: addition, max-operand: 9, held-out: 8}";
-        Waggle.Outcome outcome = Waggle.run(
+        Waggle.Outcome outcome = Waggle.spark(
+                SharedSpark.MASTER,
                 "evaluate",
                 VllmRuns.MODEL.toString(),
                 "--task",

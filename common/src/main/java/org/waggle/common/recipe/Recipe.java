@@ -18,7 +18,6 @@ import org.waggle.common.data.Choice;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Records;
-import org.waggle.common.data.Split;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Evaluator;
@@ -138,9 +137,9 @@ public record Recipe(
         return names;
     }
 
-    /** Returns the number of problems that an evaluator uses, capped at the size of the held-out set. */
+    /** Returns the number of problems that an evaluator uses, capped at the size of its split. */
     public int problems(Evaluator evaluator) {
-        return (int) Math.min(evaluator.problems(), task.size(Split.HELD_OUT));
+        return (int) Math.min(evaluator.problems(), task.size(evaluator.split(task)));
     }
 
     /**

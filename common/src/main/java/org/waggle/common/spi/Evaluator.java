@@ -9,11 +9,17 @@ import org.waggle.common.data.Completion;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.ScoredGroup;
+import org.waggle.common.data.Split;
 
 /** Measures a policy on held-out problems. */
 public interface Evaluator extends Component {
     /** Returns the number of problems to evaluate, from the start of the held-out set. */
     int problems();
+
+    /** Returns the split that the problems come from; by default the held-out one. */
+    default Split split(Task task) {
+        return Split.HELD_OUT;
+    }
 
     /** Returns the number of completions to sample per problem. */
     int samples();

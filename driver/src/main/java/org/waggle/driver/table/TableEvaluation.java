@@ -1,6 +1,5 @@
 package org.waggle.driver.table;
 
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apache.hadoop.fs.Path;
@@ -46,7 +45,7 @@ public record TableEvaluation(
                             .read("evaluation", training.recipe(), training.overrides());
                     Evaluation.Subject subject = subject(recipe, HadoopSettings.storage(spark));
                     SortedMap<String, Double> means = new TreeMap<>();
-                    Evaluation.run(spark, recipe, subject, Optional.empty(), Optional.empty(), stop)
+                    Evaluation.run(spark, Evaluation.Inputs.of(recipe), subject, Evaluation.progress(), stop)
                             .forEach((name, measurement) -> means.put(name, measurement.mean()));
                     return means;
                 }));

@@ -4,8 +4,10 @@ import java.util.Collection;
 import java.util.Optional;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.SamplingSettings;
+import org.waggle.common.data.Split;
 import org.waggle.common.spi.Evaluator;
 import org.waggle.common.spi.Sampler;
+import org.waggle.common.spi.Task;
 
 /** An evaluator that adds metrics to another one's, with the same problems, sampling and rewards. */
 public interface EvaluatorWrapper extends Evaluator {
@@ -15,6 +17,11 @@ public interface EvaluatorWrapper extends Evaluator {
     @Override
     default int problems() {
         return evaluator().problems();
+    }
+
+    @Override
+    default Split split(Task task) {
+        return evaluator().split(task);
     }
 
     @Override

@@ -102,6 +102,11 @@ public final class RecipeReader {
         return UnicodeSpaces.named(yamlText, () -> tried(source, root, overrides, use));
     }
 
+    /** Reads a recipe that was put together from parsed parts, whose messages name the place of each. */
+    public Recipe read(String source, YamlNode root, List<String> overrides) {
+        return tried(source, overridden(source, root, overrides), overrides, (recipe, finished) -> Optional.empty());
+    }
+
     private Recipe tried(String source, YamlNode root, List<String> overrides, RecipeCheck use) {
         if (defaults == null) {
             NodeInheritance.fill(root);
@@ -308,15 +313,9 @@ public final class RecipeReader {
      */
     public TaskRecipe task(String source, String yamlText, SortedMap<String, Reward> otherwise) {
         YamlNode root = parsed(source, yamlText);
-        if (isPart(root, "task")) {
-            return (TaskRecipe) records.read(TaskRecipe.class, complete(TaskRecipe.class, root), "");
-        }
-        if (otherwise.isEmpty()) {
-            throw RunException.input(
-                    "Missing value: --reward (%s has no rewards; the environment's own is --reward environment)",
-                    source);
-        }
-        return new TaskRecipe((Task) records.read(Task.class, complete(Task.class, root), ""), otherwise);
+        return isPart(root, "task")
+                ? (TaskRecipe) records.read(TaskRecipe.class, complete(TaskRecipe.class, root), "")
+                : new TaskRecipe((Task) records.read(Task.class, complete(Task.class, root), ""), otherwise);
     }
 
     /**
@@ -348,7 +347,7 @@ public final class RecipeReader {
      * Returns whether the root is a recipe fragment with this key. A map with {@code type} is a component, even if it
      * has the key.
      */
-    private static boolean isPart(YamlNode root, String key) {
+    public static boolean isPart(YamlNode root, String key) {
         return root instanceof YamlNode.Mapping mapping
                 && mapping.values().containsKey(key)
                 && !mapping.values().containsKey("type");

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.checkpoint.CheckpointStore;
 import org.waggle.common.checkpoint.RunFolder;
@@ -15,9 +15,9 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
-import org.waggle.common.recipe.TaskRecipe;
-import org.waggle.common.spi.Environment;
+import org.waggle.common.storage.Storage;
 import org.waggle.common.storage.TextFiles;
+import org.waggle.common.warning.Log;
 import org.waggle.driver.cli.option.ModelOptions;
 import org.waggle.driver.cli.option.PrecisionOption;
 import org.waggle.driver.cli.option.RecipeOptions;
@@ -28,22 +28,12 @@ import org.waggle.driver.cli.option.TaskFiles;
 import org.waggle.driver.run.evaluation.Evaluation;
 import org.waggle.driver.run.evaluation.Measurements;
 import org.waggle.driver.run.evaluation.ModelLoss;
-import org.waggle.driver.run.evaluation.TaskEvaluation;
-import org.waggle.driver.run.memory.inference.InferencePlan;
-import org.waggle.driver.run.memory.inference.MemoryAdvice;
-import org.waggle.driver.run.memory.inference.SharedGpu;
-import org.waggle.driver.run.resolve.EnvironmentSpec;
 import org.waggle.driver.run.resolve.LazySpark;
 import org.waggle.driver.train.context.StopSignal;
 import org.waggle.driver.train.stage.heldout.Measurement;
-import org.waggle.executor.evaluator.CombinedEvaluator;
-import org.waggle.executor.inference.EpisodeRunner;
-import org.waggle.executor.inference.InferenceGenerator;
 import org.waggle.executor.inference.InferenceModel;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.RunFolders;
-import org.waggle.executor.policy.SlotPlanner;
-import org.waggle.executor.score.SamplerRunner;
 import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.RowTask;
 import picocli.CommandLine.Command;
@@ -60,8 +50,7 @@ import picocli.CommandLine.Spec;
             "Evaluates a model, a reward function, a reward model or an LLM judge.",
             "By default, reports the evaluators and the validation loss of the run's",
             "recipe or of --recipe. --task reports pass@k and maj@k with standard errors",
-            "over problems, and uses Spark only to read datasets. --ranked and --fool",
-            "evaluate a reward."
+            "over problems. --ranked and --fool evaluate a reward."
         },
         footer = {
             "",
@@ -152,11 +141,18 @@ public final class EvaluateCommand implements Callable<Integer> {
                     "Missing value: evaluators (the recipe defines none, and no validation loss for this model; see validation.loss and task.held-out)");
         }
         Evaluation.Subject subject = new Evaluation.Subject(model, choice.checkpoint(), loss);
+        Evaluation.Inputs inputs = Evaluation.Inputs.of(read, spark.storage(), data(source, folders, read), own);
+        // A run has reported on its own data when it began.
+        Log log = inputs.data().isPresent() ? Evaluation.progress() : System.err::println;
         SortedMap<String, Measurement> measured =
-                Evaluation.run(lazy.context(), read, subject, data(source, folders, read), own, StopSignal.never());
+                Evaluation.run(lazy.context(), inputs, subject, log, StopSignal.never());
         if (measured.isEmpty() && read.evaluators().isEmpty()) {
             throw RunException.input("Cannot evaluate %s: no row is held out (set task.held-out)", source);
         }
+        return print(measured);
+    }
+
+    private int print(SortedMap<String, Measurement> measured) {
         System.out.print(task.json() ? Measurements.json(measured) : Measurements.table(measured));
         return 0;
     }
@@ -196,7 +192,8 @@ public final class EvaluateCommand implements Callable<Integer> {
                 command.commandLine().getParseResult(),
                 task,
                 new Seed(recipes.seed().orElse(0)),
-                () -> Optional.ofNullable(model).map(source -> opened(source).spec()),
+                () -> Optional.ofNullable(model)
+                        .map(source -> choice.read(spark.storage(), source).spec()),
                 new TaskFiles(lazy),
                 spark.resolutionContext(lazy));
         System.out.print(pluginMeasurement()
@@ -240,42 +237,22 @@ public final class EvaluateCommand implements Callable<Integer> {
         if (recipe != null) {
             throw RunException.input("Invalid command: evaluate takes --recipe or --task (exactly one)");
         }
-        TaskRecipe spec = task.recipe(
-                spark.resolutionContext(lazy).readBy(() -> opened(source).spec()));
-        InferenceModel opened = opened(source);
-        Optional<EnvironmentSpec> named = task.environment().read(spark, source);
-        Environment environment = named.map(it -> it.recipe().environment()).orElse(new Environment.None());
-        // Bound together, because a reward may query the environment's tables.
-        Bound bound = lazy.withTables(new Bound(environment, spec), named.flatMap(EnvironmentSpec::run));
-        TaskRecipe read = new TaskFiles(lazy).read(bound.task(), opened.spec(), bound.environment());
-        return measure(opened, read, named.map(it -> it.runner(bound.environment())));
-    }
-
-    private record Bound(Environment environment, TaskRecipe task) {}
-
-    private InferenceModel opened(String source) {
-        return task.formatted(precision.applyTo(choice.read(spark.storage(), source)));
-    }
-
-    private int measure(InferenceModel opened, TaskRecipe spec, Optional<EpisodeRunner> episodes) {
-        Seed seed = new Seed(recipes.seed().orElse(0));
-        InferencePlan alone = InferencePlan.of(opened, SharedGpu.ofCommand(spark.gpu(), spark.conf()));
-        Supplier<InferenceGenerator> load = () -> InferenceGenerator.open(opened, spark.gpu(), ModelOptions::printHint);
-        try (InferenceGenerator local = alone.run(MemoryAdvice.GENERATING_COMMAND, load)) {
-            CombinedEvaluator evaluator = task.evaluator(spec, local, seed);
-            Optional<SamplerRunner> search =
-                    task.sampler(spark.resolutionContext(), opened.spec(), evaluator.sampling(), seed);
-            TaskEvaluation evaluation = new TaskEvaluation(spec, evaluator, seed, task.timeout(), episodes, search);
-            InferencePlan plan = evaluation.planned(alone, spark.storage());
-            SortedMap<String, Measurement> measured = plan.run(
-                    MemoryAdvice.GENERATING_COMMAND,
-                    () -> evaluation.of(
-                            local.policy(),
-                            slots.planner(plan, SlotPlanner.Workload.TEXTS),
-                            done -> System.err.printf("%,d of %,d problems%n", done, evaluator.problems())));
-            System.out.print(task.json() ? Measurements.json(measured) : Measurements.table(measured));
-        }
-        return 0;
+        InferenceModel opened = task.formatted(choice.read(spark.storage(), source));
+        opened.requireLanguageModel();
+        opened.model().hints().forEach(ModelOptions::printHint);
+        RunFolders folders = new RunFolders(spark.storage());
+        String path = folders.isRun(source)
+                ? Storage.shown(folders.modelFolder(source, choice.choice()).folder())
+                : source;
+        Evaluation.Inputs inputs = new FlagRecipe(
+                        task, path, opened, task.environment().read(spark, source), spark.resolutionContext(lazy))
+                .inputs(overrides());
+        Model model = choice.readFor(inputs.recipe(), spark.storage(), source);
+        Evaluation.Subject subject = new Evaluation.Subject(model, 0, Optional.empty());
+        SortedMap<String, Measurement> measured = new TreeMap<>();
+        Evaluation.run(lazy.context(), inputs, subject, System.err::println, StopSignal.never())
+                .forEach((name, value) -> measured.put(name.substring(FlagRecipe.EVALUATOR.length() + 1), value));
+        return print(measured);
     }
 
     /** Returns the run's dataset snapshot, if the recipe's task is the same as the run's. */
@@ -296,8 +273,12 @@ public final class EvaluateCommand implements Callable<Integer> {
         }
     }
 
+    private List<String> overrides() {
+        return slots.after(precision.after(recipes.overrides()));
+    }
+
     private Recipe recipe(String source, RunFolders folders, LazySpark lazy) {
-        List<String> overrides = slots.after(precision.after(recipes.overrides()));
+        List<String> overrides = overrides();
         return recipe == null
                 ? RecipeOptions.complete(source + "/recipe.yaml", folders.recipe(source), overrides)
                 : RecipeOptions.read(

@@ -9,25 +9,28 @@ import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
+import org.waggle.common.data.Split;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.FailedReward;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.RewardRecipe;
 import org.waggle.common.recipe.TaskRecipe;
 import org.waggle.common.recipe.resolve.ResolutionContext;
-import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Task;
 import org.waggle.driver.cli.option.TaskFiles;
+import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.run.evaluation.Measurements;
 import org.waggle.driver.run.evaluation.RankedAnswers;
 import org.waggle.driver.run.evaluation.RankingMetric;
 import org.waggle.driver.run.evaluation.RankingProtocol;
-import org.waggle.driver.run.evaluation.TaskEvaluation;
 import org.waggle.driver.run.evaluation.TextScorer;
 import org.waggle.driver.train.stage.heldout.Measurement;
+import org.waggle.executor.evaluator.CombinedEvaluator;
+import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
 import picocli.CommandLine.Model.ArgSpec;
@@ -130,12 +133,21 @@ public final class RewardEvaluation {
         Optional<ModelSpec> model = tokenizerModel.get();
         TaskRecipe given = options.recipe(resolution);
         RewardRecipe rewards = options.judge().orElseGet(() -> options.only(given.channels()));
-        TaskRecipe recipe =
-                files.read(new TaskRecipe(given.task(), rewards.rewards()), model.orElse(null), new Environment.None());
-        int count = options.problemCount(recipe);
-        TextScorer scorer = scorer(rewards, model).with(recipe.task().optionalColumns());
+        Task task = files.read(
+                given.task(),
+                model.orElse(null),
+                RequiredColumns.of(given.task(), rewards.rewards()),
+                Optional.empty());
+        Split split = CombinedEvaluator.splitOf(task);
+        List<Problem> problems = Guarded.of(task, options.timeout())
+                .callEach(
+                        LongStream.range(0, Math.min(options.problems(), task.size(split)))
+                                .boxed()
+                                .toList(),
+                        index -> "problem " + index,
+                        (it, index) -> it.problem(seed, split, index));
         return new OnTask(
-                recipe.task(), TaskEvaluation.problems(recipe, count, seed), scorer, options.threshold(), seed);
+                task, problems, scorer(rewards, model).with(task.optionalColumns()), options.threshold(), seed);
     }
 
     private TextScorer scorer(RewardRecipe rewards, Optional<ModelSpec> model) {

@@ -1,12 +1,13 @@
 package org.waggle.driver.cli.evaluation;
 
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.waggle.common.data.Records;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.Check;
@@ -15,13 +16,17 @@ import org.waggle.common.recipe.RewardRecipe;
 import org.waggle.common.recipe.TaskRecipe;
 import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.recipe.resolve.ResolutionContext;
+import org.waggle.common.recipe.yaml.RecordReader;
+import org.waggle.common.recipe.yaml.YamlNode;
+import org.waggle.common.recipe.yaml.YamlPath;
+import org.waggle.common.spi.Evaluator;
 import org.waggle.common.spi.Reward;
+import org.waggle.common.spi.Sampler;
 import org.waggle.driver.cli.option.EnvironmentOption;
 import org.waggle.driver.cli.option.GenerationOptions;
 import org.waggle.driver.cli.option.RecipeOptions;
 import org.waggle.driver.cli.option.TimeoutOption;
 import org.waggle.driver.cli.option.YamlArgument;
-import org.waggle.driver.run.evaluation.TaskEvaluation;
 import org.waggle.driver.run.resolve.RunResolutionContext;
 import org.waggle.driver.run.resolve.SamplerSpec;
 import org.waggle.driver.train.phase.PhasePlugin;
@@ -29,15 +34,18 @@ import org.waggle.executor.evaluator.CombinedEvaluator;
 import org.waggle.executor.evaluator.MajorityAtK;
 import org.waggle.executor.evaluator.PassAtK;
 import org.waggle.executor.inference.EpisodeRunner;
-import org.waggle.executor.inference.InferenceGenerator;
 import org.waggle.executor.inference.InferenceModel;
+import org.waggle.executor.model.unread.GenerationSettings;
 import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.score.SamplerRunner;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options of {@code evaluate --task}. */
 final class TaskOptions {
+    private static final String REWARDS = "rewards";
+    private static final String USUAL_REWARD = "exact-match";
+    private static final String GUIDE = "sampler-reward";
+
     @Option(
             names = "--task",
             paramLabel = "SPEC",
@@ -99,10 +107,13 @@ final class TaskOptions {
             description = "Values of k for pass@k and maj@k (default: 1 and --samples).")
     private List<Integer> k = List.of();
 
-    @Option(names = "--chat", description = "Formats each prompt as a user message with the model's chat template.")
+    @Option(
+            names = "--chat",
+            description = "Uses the model's chat template even if it was trained on plain text. By default, prompts are"
+                    + " formatted as in training.")
     private boolean chat;
 
-    @Option(names = "--system", paramLabel = "TEXT", defaultValue = "", description = "System message for --chat.")
+    @Option(names = "--system", paramLabel = "TEXT", defaultValue = "", description = "System message; implies --chat.")
     private String system = "";
 
     @Option(names = "--json", description = "Prints JSON instead of a table.")
@@ -136,27 +147,41 @@ final class TaskOptions {
         return task != null;
     }
 
-    /**
-     * Returns the model with chat prompts if {@code --chat} or an environment is given, and otherwise with plain-text
-     * prompts.
-     */
+    /** Returns the model with the prompt settings of its training, unless a flag asks for the chat template. */
     InferenceModel formatted(InferenceModel model) {
         if (environment.isGiven()) {
             EpisodeRunner.requireChatTemplate(model.spec());
         }
-        return chat || environment.isGiven() ? model.chat(system, Map.of()) : model.plain();
+        return chat || !system.isEmpty() || environment.isGiven() ? model.chat(system, Map.of()) : model;
     }
 
     boolean hasSampler() {
         return sampler != null || !samplerReward.isEmpty();
     }
 
-    /** Reads the sampler, if there is one; see {@link SamplerSpec#read}. */
-    Optional<SamplerRunner> sampler(
-            RunResolutionContext context, ModelSpec model, SamplingSettings settings, Seed seed) {
-        SamplerSpec spec =
-                new SamplerSpec("--sampler", sampler == null ? "plain" : sampler, "--sampler-reward", samplerReward);
-        return hasSampler() ? Optional.of(spec.read(context, model, settings, samples, seed)) : Optional.empty();
+    /** Returns the sampling settings. As in training, a completion gets at most half the context by default. */
+    SamplingSettings settings(ModelSpec model) {
+        return environment.isGiven()
+                ? sampling.ofEpisodes(model, 1)
+                : sampling.settings(
+                        GenerationSettings.of(model.files()), model.text().maxPositions() / 2, 1);
+    }
+
+    /** Reads the sampler, if there is one. Only {@code --sampler-reward} guides it, so it never sees the answers. */
+    Optional<Sampler> sampler(RunResolutionContext context, ModelSpec model, SamplingSettings settings) {
+        if (!hasSampler()) {
+            return Optional.empty();
+        }
+        Sampler read = new SamplerSpec("--sampler", sampler == null ? "plain" : sampler, "--" + GUIDE, samplerReward)
+                .read(context, model, settings, samples, new Seed(0))
+                .sampler();
+        if (!read.usesRewards()) {
+            return Optional.of(read);
+        }
+        if (!Records.components(read.getClass()).containsKey("channel")) {
+            throw RunException.input("Invalid --sampler: it has no key channel, so --reward would guide it too");
+        }
+        return Optional.of((Sampler) Records.with((Record) read, "channel", GUIDE));
     }
 
     boolean json() {
@@ -177,14 +202,52 @@ final class TaskOptions {
             throw RunException.input("Missing value: --task");
         }
         RecipeReader reader = new RecipeReader(PhasePlugin.components(), context);
-        SortedMap<String, Reward> rewards = new YamlArgument(reward == null ? "exact-match" : reward)
+        SortedMap<String, Reward> rewards = new YamlArgument(reward == null ? USUAL_REWARD : reward)
                 .read("--reward", reader::rewards)
                 .channels();
+        return new YamlArgument(task).read("--task", (source, yaml) -> reader.task(source, yaml, rewards));
+    }
+
+    /** Returns the keys {@code task} and {@code rewards} of a recipe. */
+    YamlNode.Mapping taskAndRewards() {
+        YamlNode given = parsed("--task", Objects.requireNonNull(task));
+        YamlNode.Mapping keys = RecipeReader.isPart(given, "task")
+                ? (YamlNode.Mapping) given
+                : new YamlNode.Mapping(new LinkedHashMap<>(Map.of("task", given)), given.place());
+        RecordReader.requireKnown(TaskRecipe.class, keys, "");
+        keys.values().computeIfAbsent(REWARDS, key -> rewards());
+        return keys;
+    }
+
+    private YamlNode rewards() {
         if (reward == null && environment.isGiven()) {
             // No default suits both games and tools, and the wrong one would score 0 everywhere.
-            return new YamlArgument(task).read("--task", (source, yaml) -> reader.task(source, yaml, new TreeMap<>()));
+            throw RunException.input(
+                    "Missing value: --reward (--task has no rewards; the environment's own is --reward environment)");
         }
-        return new YamlArgument(task).read("--task", (source, yaml) -> reader.task(source, yaml, rewards));
+        YamlNode given = parsed("--reward", reward == null ? USUAL_REWARD : reward);
+        return RecipeReader.isPart(given, REWARDS)
+                ? YamlPath.child(given, REWARDS).orElseThrow()
+                : given;
+    }
+
+    private static YamlNode parsed(String option, String spec) {
+        return new YamlArgument(spec).read(option, RecipeReader::parsed);
+    }
+
+    /** Returns the reward that guides the sampler, by its channel; empty if there is none. */
+    Map<String, Reward> guide(ResolutionContext context) {
+        if (samplerReward.isEmpty()) {
+            return Map.of();
+        }
+        RewardRecipe read = new YamlArgument(samplerReward)
+                .read("--" + GUIDE, new RecipeReader(PhasePlugin.components(), context)::rewards);
+        String name = read.channels().firstKey();
+        Reward only = Objects.requireNonNull(read.rewards().get(name));
+        if (!read.equals(RewardRecipe.of(name, only))) {
+            throw RunException.input("Invalid --%s: it must be one reward, such as {type: model, model: DIR}", GUIDE);
+        }
+        return Map.of(GUIDE, only);
     }
 
     /** Parses {@code --reward}, narrowed to {@code --channel} if that is set; empty without {@code --reward}. */
@@ -203,28 +266,21 @@ final class TaskOptions {
                         Objects.requireNonNull(scores.get(name)).values());
     }
 
-    /** Returns {@code --problems}, capped at the size of the split. */
-    int problemCount(TaskRecipe recipe) {
+    int problems() {
         Check.that(problems >= 1, "--problems", problems, "must be >= 1");
-        return (int) Math.min(problems, recipe.task().size(TaskEvaluation.split(recipe)));
+        return problems;
     }
 
-    /**
-     * Returns an evaluator of pass@k and maj@k on the same completions.
-     *
-     * @param seed seed of the problems
-     */
-    CombinedEvaluator evaluator(TaskRecipe recipe, InferenceGenerator model, Seed seed) {
-        String judge = channel(recipe.channels());
+    /** Returns an evaluator of pass@k and maj@k on the same completions. */
+    Evaluator evaluator(SortedMap<String, Reward> channels, SamplingSettings settings, Optional<Sampler> search) {
+        String judge = channel(channels);
         List<Integer> counts =
                 k.isEmpty() ? List.of(1, samples).stream().distinct().toList() : k;
-        int requested = problemCount(recipe);
-        int room = model.remainingContext(TaskEvaluation.problems(recipe, requested, seed));
-        SamplingSettings settings =
-                environment.isGiven() ? sampling.ofEpisodes(model, 1) : sampling.settings(model.generation(), room, 1);
-        return new CombinedEvaluator(List.of(
-                new PassAtK(requested, samples, counts, judge, threshold, settings),
-                new MajorityAtK(requested, samples, counts, judge, threshold, answer, settings)));
+        return new CombinedEvaluator(
+                List.of(
+                        new PassAtK(problems(), samples, counts, judge, threshold, settings),
+                        new MajorityAtK(problems(), samples, counts, judge, threshold, answer, settings)),
+                search.orElse(null));
     }
 
     private String channel(SortedMap<String, Reward> channels) {

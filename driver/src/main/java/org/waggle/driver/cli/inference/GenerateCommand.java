@@ -237,7 +237,7 @@ public final class GenerateCommand implements Callable<Integer> {
         try (LazySpark spark = new SparkOptions().lazily("generate");
                 InferenceGenerator open = open(saved.chat(system, Map.of()))) {
             Seed draws = new Seed(seed).at("generate");
-            SamplingSettings settings = sampling.ofEpisodes(open, 0);
+            SamplingSettings settings = sampling.ofEpisodes(open.policy().spec(), 0);
             EpisodeRunner runner = named.runner(spark);
             printEpisodes(guided(
                     plan,

@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.executor.inference.EpisodeRunner;
-import org.waggle.executor.inference.InferenceGenerator;
 import org.waggle.executor.model.unread.GenerationSettings;
+import org.waggle.executor.policy.ModelSpec;
 import picocli.CommandLine.Option;
 
 /** Sampling options of the commands that generate. Defaults come from {@code generation_config.json}. */
@@ -61,7 +61,7 @@ public final class GenerationOptions {
      * Resolves the sampling settings.
      *
      * @param generation the model's defaults
-     * @param room context tokens left after the longest prompt
+     * @param room the most tokens that a completion gets unless an option says otherwise
      * @param usual temperature if no option sets one and the model does not enable {@code do_sample}
      */
     public SamplingSettings settings(GenerationSettings generation, int room, double usual) {
@@ -72,11 +72,8 @@ public final class GenerationOptions {
      * Returns the sampling settings for multi-turn episodes, with {@code usual} as the fallback temperature. Ignores
      * the model's own completion limit, which leaves no room for the environment's observations.
      */
-    public SamplingSettings ofEpisodes(InferenceGenerator model, double usual) {
-        return withLength(
-                model.generation(),
-                EpisodeRunner.defaultMaxTokens(model.policy().spec()),
-                usual);
+    public SamplingSettings ofEpisodes(ModelSpec model, double usual) {
+        return withLength(GenerationSettings.of(model.files()), EpisodeRunner.defaultMaxTokens(model), usual);
     }
 
     /**

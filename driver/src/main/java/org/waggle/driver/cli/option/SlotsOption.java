@@ -12,7 +12,7 @@ public final class SlotsOption {
             names = "--slots",
             paramLabel = "N",
             description = "Sequences generated at once (default: on a GPU as many as fit, up to 256; on CPUs 32, or"
-                    + " 16 images; with a recipe, at most its engine.slots).")
+                    + " 16 images; with a recipe, its engine.slots). evaluate takes fewer if they do not fit.")
     private int slots = SlotPlanner.AUTO;
 
     /** Returns the planner of a command's sessions. */

@@ -3,8 +3,6 @@ package org.waggle.driver.cli.option;
 import java.util.Optional;
 import org.apache.hadoop.fs.Path;
 import org.jspecify.annotations.Nullable;
-import org.waggle.common.recipe.TaskRecipe;
-import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Task;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.Datasets;
@@ -22,19 +20,9 @@ import org.waggle.executor.task.RowTask;
  */
 public record TaskFiles(LazySpark spark) {
     /**
-     * Returns the recipe with its dataset loaded.
-     *
-     * @param model provides the tokenizer for length limits; null disables them
-     */
-    public TaskRecipe read(TaskRecipe recipe, @Nullable ModelSpec model, Environment environment) {
-        RequiredColumns required =
-                RequiredColumns.of(recipe.task(), recipe.rewards()).with(environment);
-        return recipe.with(read(recipe.task(), model, required, Optional.empty()));
-    }
-
-    /**
      * Returns the task with its dataset loaded.
      *
+     * @param model provides the tokenizer for length limits; null disables them
      * @param snapshot where a run may have stored the task's rows
      */
     public Task read(Task task, @Nullable ModelSpec model, RequiredColumns required, Optional<Path> snapshot) {

@@ -10,7 +10,7 @@ import org.waggle.executor.task.DataFormat;
 
 /**
  * A recipe fragment passed as a command-line argument: inline YAML or the path of a YAML file. The path of a dataset
- * file is not opened, but parsed as a YAML string, as in a recipe.
+ * or of a Python file is not opened, but parsed as a YAML string, as in a recipe.
  */
 public record YamlArgument(String argument) {
     /** Parses YAML into a value. */
@@ -33,7 +33,7 @@ public record YamlArgument(String argument) {
         try {
             return argument.endsWith(".yaml")
                     || argument.endsWith(".yml")
-                    || (Files.isRegularFile(Path.of(argument)) && !isData(argument));
+                    || (Files.isRegularFile(Path.of(argument)) && !isData(argument) && !argument.endsWith(".py"));
         } catch (InvalidPathException e) {
             return false;
         }

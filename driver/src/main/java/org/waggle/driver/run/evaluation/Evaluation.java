@@ -78,13 +78,38 @@ public final class Evaluation {
     /**
      * Evaluates a model and returns the measurements, keyed by {@code EVALUATOR/METRIC}.
      *
-     * @param data a run's dataset folder for the recipe's task; if it has no snapshot, the task's files are read
+     * @param data as in {@link Inputs}
      * @param run the run whose stored reward functions are called; if empty, their original files are read
      * @param step seeds the sampling; a checkpoint's step reproduces the run's evaluation at that step
      */
     public static SortedMap<String, Measurement> run(
             JavaSparkContext spark, Recipe given, Model model, Optional<Path> data, Optional<RunFolder> run, int step) {
-        return run(spark, given, new Subject(model, step, Optional.empty()), data, run, StopSignal.never());
+        Inputs inputs = Inputs.of(given, HadoopSettings.storage(spark), data, run);
+        return run(spark, inputs, new Subject(model, step, Optional.empty()), progress(), StopSignal.never());
+    }
+
+    /**
+     * A recipe to evaluate with, and what it reads.
+     *
+     * @param code its Python code, keyed by the file name in the recipe
+     * @param data a run's dataset folder for the recipe's task; if it has no snapshot, the task's files are read
+     * @param run a run whose stored tables are preferred
+     */
+    public record Inputs(Recipe recipe, Map<String, PythonCode> code, Optional<Path> data, Optional<RunFolder> run) {
+        /** Returns the inputs of a recipe that reads the user's files. */
+        public static Inputs of(Recipe recipe) {
+            return new Inputs(recipe, StoredCode.originals(recipe), Optional.empty(), Optional.empty());
+        }
+
+        /** Returns the inputs of a recipe. If it is that of {@code run}, it uses the run's code and paths. */
+        public static Inputs of(Recipe recipe, Storage storage, Optional<Path> data, Optional<RunFolder> run) {
+            return run.map(folder -> new Inputs(
+                            new StoredPaths(storage, folder).resolve(recipe),
+                            new StoredCode(storage, folder).read(recipe),
+                            data,
+                            run))
+                    .orElseGet(() -> new Inputs(recipe, StoredCode.originals(recipe), data, run));
+        }
     }
 
     /**
@@ -95,26 +120,18 @@ public final class Evaluation {
      */
     public record Subject(Model model, int step, Optional<ModelLoss> loss) {}
 
-    /** Like the other {@code run}, but adds validation metrics if the subject has a loss. */
+    /**
+     * Like the other {@code run}, but adds validation metrics if the subject has a loss.
+     *
+     * @param log receives the counts of the rows that were kept and dropped, and warnings about them
+     */
     public static SortedMap<String, Measurement> run(
-            JavaSparkContext spark,
-            Recipe given,
-            Subject subject,
-            Optional<Path> data,
-            Optional<RunFolder> run,
-            StopSignal stop) {
+            JavaSparkContext spark, Inputs inputs, Subject subject, Log log, StopSignal stop) {
         Model model = subject.model();
         Storage storage = HadoopSettings.storage(spark);
-        Map<String, PythonCode> code = run.map(folder -> new StoredCode(storage, folder).read(given))
-                .orElseGet(() -> StoredCode.originals(given));
-        Recipe recipe = prepared(
-                new ClusterResources(spark, code),
-                offloaded(
-                        spark,
-                        run.map(folder -> new StoredPaths(storage, folder).resolve(given))
-                                .orElse(given),
-                        storage),
-                model);
+        Optional<RunFolder> run = inputs.run();
+        Recipe recipe =
+                prepared(new ClusterResources(spark, inputs.code()), offloaded(spark, inputs.recipe(), storage), model);
         try (TemporaryData temporary = new TemporaryData(spark);
                 Session session = Session.open(
                                 spark,
@@ -124,20 +141,21 @@ public final class Evaluation {
                                                         spark,
                                                         new Path(temporary.folder(), "tables"),
                                                         run.map(RunFolder::tables),
-                                                        progress())
+                                                        log)
                                                 .bind(recipe),
                                         model.spec(),
-                                        data.filter(folder -> Datasets.areAt(storage, folder))
+                                        inputs.data()
+                                                .filter(folder -> Datasets.areAt(storage, folder))
                                                 .map(new DriverFiles(spark)::readable)
                                                 .orElse(new Path(temporary.folder(), "task")),
-                                        progress()),
+                                        log),
                                 List.of(model.named("policy")),
                                 stop,
                                 StateStorages.inMemory(
                                         spark,
                                         recipe.engine(),
                                         recipe.allNodes().size()),
-                                new RunCode(spark, recipe, code))
+                                new RunCode(spark, recipe, inputs.code()))
                         .forEvaluation(run.orElseGet(() -> new RunFolder(temporary.folder())))) {
             return measure(session, subject, new Path(temporary.folder(), "phase"));
         }

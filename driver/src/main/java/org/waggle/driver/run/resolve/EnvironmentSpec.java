@@ -95,9 +95,13 @@ public record EnvironmentSpec(EnvironmentRecipe recipe, Optional<RunFolder> run,
 
     /** Sends the environment's files to the executors and returns a spec for use there. */
     public EnvironmentSpec preparedOn(JavaSparkContext spark) {
-        Map<String, PythonCode> code = run.map(folder -> new StoredCode(storage, folder).read(recipe))
+        return new EnvironmentSpec(new ClusterResources(spark, code()).prepare(recipe), run, storage);
+    }
+
+    /** Returns the environment's Python code, keyed by its file name in the recipe. */
+    public Map<String, PythonCode> code() {
+        return run.map(folder -> new StoredCode(storage, folder).read(recipe))
                 .orElseGet(() -> StoredCode.originals(recipe));
-        return new EnvironmentSpec(new ClusterResources(spark, code).prepare(recipe), run, storage);
     }
 
     /** Returns a runner bound to the environment's code and tables, valid while {@code spark} is open. */

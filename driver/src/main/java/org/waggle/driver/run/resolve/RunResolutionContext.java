@@ -46,8 +46,6 @@ import org.waggle.driver.train.store.RolloutTable;
 import org.waggle.executor.model.ModelSource;
 import org.waggle.executor.model.RunFolders;
 import org.waggle.executor.model.SavedSettings;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.task.DataFormat;
 import org.waggle.executor.task.Query;
 import org.waggle.executor.task.RowTask;
@@ -65,7 +63,6 @@ public final class RunResolutionContext implements ResolutionContext {
     private final Map<String, String> decisions = new LinkedHashMap<>();
     private final Map<String, String> results = new LinkedHashMap<>();
     private Optional<Scans> scans = Optional.empty();
-    private Optional<Supplier<ModelSpec>> reader = Optional.empty();
 
     /**
      * Creates an instance that knows the cluster only from its settings.
@@ -119,19 +116,12 @@ public final class RunResolutionContext implements ResolutionContext {
     public ResolutionContext forModels(List<String> folders) {
         RunResolutionContext copy = new RunResolutionContext(storage, settings, executors, columns, folders, warnings);
         copy.scans = scans;
-        copy.reader = reader;
         return copy;
     }
 
     /** Has a cluster read tables and large files, instead of this process, and returns this context. */
     public RunResolutionContext scanningWith(Scans cluster) {
         scans = Optional.of(cluster);
-        return this;
-    }
-
-    /** Detects columns for a model that no recipe names, which is opened only if needed, and returns this context. */
-    public RunResolutionContext readBy(Supplier<ModelSpec> model) {
-        reader = Optional.of(model);
         return this;
     }
 
@@ -146,9 +136,7 @@ public final class RunResolutionContext implements ResolutionContext {
     }
 
     private boolean readsImages() {
-        return reader.filter(model -> TokenizerCache.prompts(model.get()).readsImages())
-                        .isPresent()
-                || models.stream().anyMatch(model -> ModelFacts.readsImages(storage, model));
+        return models.stream().anyMatch(model -> ModelFacts.readsImages(storage, model));
     }
 
     private boolean generatesImages() {

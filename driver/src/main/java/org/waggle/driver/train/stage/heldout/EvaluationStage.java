@@ -3,6 +3,7 @@ package org.waggle.driver.train.stage.heldout;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -28,10 +29,13 @@ import org.waggle.driver.train.stage.RolloutStage;
 import org.waggle.executor.environment.PythonEnvironment;
 import org.waggle.executor.evaluator.EvaluatorTask;
 import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.inference.EpisodeRunner;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.policy.SlotPlanner;
+import org.waggle.executor.rollout.GroupSampler;
 import org.waggle.executor.rollout.RolloutRequest;
 import org.waggle.executor.rollout.RolloutWorker;
+import org.waggle.executor.rollout.SingleTurns;
 import org.waggle.executor.sampler.PlainSampler;
 import org.waggle.executor.score.ChannelWorker;
 import org.waggle.executor.score.EvaluationWorker;
@@ -123,10 +127,8 @@ public final class EvaluationStage {
         Sampler sampler = evaluator.search().orElseGet(() -> new PlainSampler(evaluator.sampling()));
         RolloutWorker roller = new RolloutWorker(
                 context.task().with(new EvaluatorTask(task, evaluator)),
-                Split.HELD_OUT,
-                context.sampler(
-                        new Guarded<>("sampler of evaluator " + name, sampler, timeout),
-                        environment -> PythonEnvironment.withRewards(environment, rewards, columns)),
+                evaluator.split(task),
+                groupSampler(new Guarded<>("sampler of evaluator " + name, sampler, timeout), rewards, columns),
                 context.seed(),
                 seed,
                 slots.atLeast(sampler.slotsNeeded()),
@@ -139,6 +141,15 @@ public final class EvaluationStage {
                 policies,
                 evaluator.usesInitialModel() ? initialScores : RolloutStage.NO_NOTES,
                 rollouts -> fold(rollouts, worker));
+    }
+
+    /** Opens only as many episodes at once as have a slot, which may be fewer than the recipe's. */
+    private GroupSampler groupSampler(Guarded<Sampler> sampler, Map<String, Reward> rewards, Set<String> columns) {
+        return context.environment()
+                .map(played -> played.with(PythonEnvironment.withRewards(played.component(), rewards, columns)))
+                .map(played -> new EpisodeRunner(played, context.recipe().episodes())
+                        .sampler(context.specs().get(0), sampler.component().settings(), slots))
+                .orElseGet(() -> new SingleTurns(sampler));
     }
 
     private List<Measured> fold(JavaRDD<ArrowBatch> rollouts, EvaluationWorker given) {
@@ -191,7 +202,7 @@ public final class EvaluationStage {
     }
 
     private List<RolloutRequest> requests(int step, Evaluator evaluator, Task task) {
-        long problems = Math.min(evaluator.problems(), task.size(Split.HELD_OUT));
+        long problems = Math.min(evaluator.problems(), task.size(evaluator.split(task)));
         List<RolloutRequest> requests = new ArrayList<>();
         for (int node = 0; node < context.specs().size(); node++) {
             for (int i = 0; i < problems; i++) {
