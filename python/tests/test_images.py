@@ -72,6 +72,7 @@ def request(files, prompt="What?", **row):
     return {
         "images": [[reference, base64.b64encode(file).decode()] for reference, file in zip(references, files, strict=True)],
         "row": json.dumps(row),
+        "seed": 0,
         "text": {"prompts": ["What?"] * 2, "completions": ["a", "b"]},
         "typed": {"photos": [references] * 2},
         "arguments": {"prompts": [prompt] * 2, "completions": ["a", "b"]},
@@ -107,6 +108,6 @@ def test_only_a_reward_that_looks_at_an_image_needs_pillow(rewards, monkeypatch)
     sent = request([file_of(RED)])
     monkeypatch.setitem(sys.modules, "PIL", None)
 
-    assert rewards.call_with_text(lambda completions, **_: [1, 2], sent) == {"scores": [1, 2]}
+    assert rewards.call_with_text(lambda completions, **_: [1, 2], sent)["scores"] == [1, 2]
     with pytest.raises(rewards.UsageError, match="needs Pillow"):
         rewards.call_with_text(lambda photos: [one[0].width for one in photos], sent)

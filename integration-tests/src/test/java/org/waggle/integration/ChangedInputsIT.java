@@ -19,7 +19,7 @@ class ChangedInputsIT {
             models: {policy: {type: random-llama, alphabet: "0123456789+=", max-positions: 16}}
             task: {type: dataset, path: '%1$s/data', held-out: {type: files, path: '%1$s/test.jsonl'}}
             rewards:
-              plain: {type: python, file: '%1$s/own.py'}
+              plain: {type: python, file: '%1$s/plain.py'}
               stored: {type: trl, file: '%1$s/own.py', function: reward}
             evaluators: {}
             engine: {lanes: 1, rollout-lanes: 1, precision: float32}
@@ -35,6 +35,7 @@ class ChangedInputsIT {
         Files.createDirectories(folder.resolve("data"));
         Files.writeString(folder.resolve("recipe.yaml"), RECIPE.formatted(folder));
         Files.writeString(folder.resolve("own.py"), REWARD.formatted(0));
+        Files.writeString(folder.resolve("plain.py"), REWARD.formatted(0));
         Files.write(folder.resolve("data/a.jsonl"), sums(0, 6));
         Files.write(folder.resolve("test.jsonl"), sums(6, 8));
         assertThat(changes()).isEmpty();
@@ -45,13 +46,13 @@ class ChangedInputsIT {
 
         Files.write(folder.resolve("test.jsonl"), sums(7, 9));
         Files.writeString(folder.resolve("own.py"), REWARD.formatted(1));
+        Files.writeString(folder.resolve("plain.py"), REWARD.formatted(1));
         assertThat(changes())
                 .satisfiesExactly(
                         data -> assertThat(data)
                                 .startsWith("hint: data %s has changed since".formatted(folder.resolve("test.jsonl")))
                                 .contains("as many rows, but other ones. Resuming continues with the stored rows"),
-                        plain -> assertThat(plain)
-                                .contains("own.py or a module", "The remaining steps use the new code"),
+                        plain -> assertThat(plain).contains("plain.py or a module", "the run uses its stored copy"),
                         stored -> assertThat(stored).contains("own.py or a module", "the run uses its stored copy"));
         assertThat(folder.resolve("run/warnings.jsonl")).content().contains("changed-data-ignored");
 

@@ -9,7 +9,7 @@ public enum ResumeWarning implements WarningKind {
             + "resumed run continues with the stored code. To use the new code, pass it to `waggle.resume`, or"
             + " its file to `waggle train --resume RUN --reward`."),
     CHANGED_CODE_USED(
-            "A function of a `waggle.trl` trainer, a reward that runs in the script, or the file of one of `type: python`,"
+            "A function of a `waggle.trl` trainer, or a reward that runs in the script,"
                     + " was edited after the run started. The run continues with the new code, and records from which step."
                     + " To train on one reward throughout, restore it or start another run."),
     CHANGED_MODEL_IGNORED(

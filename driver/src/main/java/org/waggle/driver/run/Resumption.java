@@ -23,7 +23,6 @@ import org.waggle.driver.run.input.RunResources;
 import org.waggle.driver.run.input.StoredCode;
 import org.waggle.driver.run.input.StoredPaths;
 import org.waggle.driver.run.preflight.CodeCheck;
-import org.waggle.driver.spark.files.PlainRewardFiles;
 import org.waggle.driver.train.phase.PhasePlugin;
 import org.waggle.driver.train.plan.Lengths;
 import org.waggle.executor.python.PythonCode;
@@ -91,7 +90,6 @@ public final class Resumption {
         Map<String, PythonCode> code = copies.readCorrected(corrected, corrections.files());
         check(spark, code, console);
         copies.replace(stored, code, () -> write(lasting));
-        new PlainRewardFiles(storage, folder).store(corrected, corrections.files()::contains);
     }
 
     private void write(Recipe recipe) {
@@ -132,7 +130,7 @@ public final class Resumption {
         List<String> files =
                 uses.stream().filter(use -> !use.isReward()).map(CodeUse::file).toList();
         return uses.stream()
-                .filter(use -> use.isStored() && files.contains(use.file()))
+                .filter(use -> files.contains(use.file()))
                 .map(CodeUse::key)
                 .toList();
     }

@@ -36,7 +36,6 @@ import org.waggle.driver.spark.GpuSize;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.files.ClusterLibraries;
 import org.waggle.driver.spark.files.ClusterResources;
-import org.waggle.driver.spark.files.PlainRewardFiles;
 import org.waggle.driver.train.phase.RunRules;
 import org.waggle.driver.train.plan.Lengths;
 import org.waggle.executor.model.Models;
@@ -88,7 +87,6 @@ public record RunSetup(JavaSparkContext spark, Recipe recipe, String yaml, Log l
         storage.delete(folder.code());
         new StoredPaths(storage, folder).store(recipe);
         new StoredCode(storage, folder).store(recipe);
-        new PlainRewardFiles(storage, folder).store(recipe);
         RewardModels.markNewRun(recipe, storage, folder);
         folder.writeRecipe(storage, yaml);
         return Optional.of(folder);

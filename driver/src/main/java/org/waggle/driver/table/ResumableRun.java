@@ -31,7 +31,7 @@ public record ResumableRun(String folder, List<Code> code, boolean hasFailed) {
         List<Code> code = new ArrayList<>();
         for (CodeUse use : CodeUse.in(new Resumption(storage, folder, List.of()).recipe())) {
             Path copy = new StoredCode(storage, folder).path(use.file());
-            String archive = use.isStored() && storage.exists(copy) ? copy.toString() : "";
+            String archive = storage.exists(copy) ? copy.toString() : "";
             code.add(new Code(use.key(), use.channel(), use.file(), use.functions(), archive));
         }
         return new ResumableRun(

@@ -104,6 +104,7 @@ record BoundEnvironment(
 
     private List<TrlCall> liveRewards() {
         return Components.find(rewards, TrlCall.class).stream()
+                .filter(TrlCall::isTrl)
                 .filter(reward -> !spec.factory().isEmpty() && reward.program().sharesWorkerWith(program))
                 .toList();
     }

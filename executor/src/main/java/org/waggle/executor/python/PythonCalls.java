@@ -145,15 +145,13 @@ public final class PythonCalls {
         } catch (TimeoutException e) {
             current.end(e);
             throw RunException.input(
-                    "Cannot call %s: it took longer than %d s (timeout-seconds)%s",
-                    function, timeoutSeconds, current.lastErrors());
+                    "Cannot call %s: it took longer than %d s (timeout-seconds)", function, timeoutSeconds);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof TimeoutException) {
                 throw RunException.input("Cannot call %s: a concurrent call exceeded timeout-seconds", function);
             }
-            // Read before the kill, which closes the stream.
-            String errors = current.lastErrors();
-            String cause = current.exitCode() + errors;
+            // Read before the kill, which would replace it.
+            String cause = current.exitCode();
             current.end(e);
             throw RunException.input("Cannot call %s: its process ended%s", function, cause);
         }

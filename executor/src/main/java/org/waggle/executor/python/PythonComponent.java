@@ -15,4 +15,13 @@ public interface PythonComponent {
 
     /** Returns the time limit of one call, in seconds. */
     int timeoutSeconds();
+
+    /**
+     * Returns whether each executor reads the file itself, because this machine lacks it. By default that is an error.
+     *
+     * @param original where this machine would have the file
+     */
+    default boolean isLeftToExecutors(String original) {
+        return false;
+    }
 }

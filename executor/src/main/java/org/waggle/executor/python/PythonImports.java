@@ -19,11 +19,7 @@ public final class PythonImports {
      */
     public static String check(PythonComponent component, WorkerProgram program) {
         String file = component.file();
-        return check(file, component.entryPoints(), () -> program.start(file), component.timeoutSeconds());
-    }
-
-    /** Loads the named functions in the worker that {@code start} returns. */
-    public static String check(String file, List<String> names, Supplier<PythonProcess> start, int timeoutSeconds) {
+        List<String> names = component.entryPoints();
         PythonCalls worker = new PythonCalls();
         try {
             String interpreter = "";
@@ -33,7 +29,7 @@ public final class PythonImports {
                         .put("function", name)
                         .putNull("arguments")
                         .toString();
-                String response = worker.call(file, start, request, timeoutSeconds);
+                String response = worker.call(file, () -> program.start(file), request, component.timeoutSeconds());
                 interpreter = WorkerMessages.checked("import of %s from %s".formatted(name, file), response)
                         .path("interpreter")
                         .asText();

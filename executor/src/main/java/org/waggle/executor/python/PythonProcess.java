@@ -34,8 +34,6 @@ import org.waggle.executor.model.storage.ModelHost;
 /** A running {@code worker.py}. Each request or response is one line: a request id, a space and JSON. */
 public final class PythonProcess {
     private static final Optional<ModelHost> HOST = ModelHost.provided();
-    private static final int KEPT_LINES = 3;
-    private static final int KEPT_CHARACTERS = 300;
     private static final int SIGKILL = 9;
     private static final String KILLED =
             " (killed, usually for lack of memory; on a cluster, raise spark.executor.memoryOverhead)";
@@ -56,6 +54,7 @@ public final class PythonProcess {
             "forks",
             "remote",
             "variables",
+            "texts",
             "rewards",
             "adapters",
             "schemas",
@@ -67,8 +66,6 @@ public final class PythonProcess {
     private final Process process;
     private final Writer requests;
     private final BufferedReader replies;
-    private final Thread listener;
-    private final Deque<String> errors = new ArrayDeque<>();
 
     private final Map<String, CompletableFuture<String>> pending = new ConcurrentHashMap<>();
     private final Map<String, Future<String>> sentOnce = new ConcurrentHashMap<>();
@@ -86,9 +83,6 @@ public final class PythonProcess {
         this.process = process;
         this.requests = process.outputWriter(UTF_8);
         this.replies = process.inputReader(UTF_8);
-        this.listener = new Thread(this::listen, "waggle-python-stderr");
-        listener.setDaemon(true);
-        listener.start();
         writer.execute(() -> write(firstLines));
         Thread reader = new Thread(this::read, "waggle-python-stdout");
         reader.setDaemon(true);
@@ -100,7 +94,7 @@ public final class PythonProcess {
      *
      * @param function names the callee in messages
      * @param python has the interpreter as its command
-     * @param code a {@code file}, or an {@code archive} in Base64; or the {@code libraries} of a process that only
+     * @param code an {@code archive} in Base64, or the {@code libraries} of a process that only
      *     forks workers
      */
     public static PythonProcess start(String function, ProcessBuilder python, Map<String, String> code) {
@@ -248,31 +242,5 @@ public final class PythonProcess {
         List<ProcessHandle> children = process.descendants().toList();
         process.destroyForcibly();
         children.forEach(ProcessHandle::destroyForcibly);
-    }
-
-    /** Returns the tail of its standard error, for messages; empty if there is none. */
-    String lastErrors() throws InterruptedException {
-        listener.join(1000);
-        synchronized (errors) {
-            String words = String.join(" | ", errors);
-            String kept = words.substring(Math.max(0, words.length() - KEPT_CHARACTERS));
-            return kept.isEmpty() ? "" : "; standard error: " + kept;
-        }
-    }
-
-    private void listen() {
-        try (BufferedReader lines = process.errorReader(UTF_8)) {
-            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                synchronized (errors) {
-                    errors.add(line.strip());
-                    if (errors.size() > KEPT_LINES) {
-                        errors.remove();
-                    }
-                }
-            }
-        } catch (IOException e) {
-            // The process has exited, and its remaining output is lost.
-            return;
-        }
     }
 }

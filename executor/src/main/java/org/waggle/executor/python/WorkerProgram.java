@@ -24,7 +24,7 @@ public record WorkerProgram(String run, String file, String executable, CodeSour
         PythonCode fetch();
     }
 
-    /** Returns a component's code outside a run, for which each executor reads the file. */
+    /** Returns a program for which each executor reads the component's file. */
     public static WorkerProgram ofFile(PythonComponent component) {
         String file = component.file();
         return new WorkerProgram(
@@ -44,7 +44,7 @@ public record WorkerProgram(String run, String file, String executable, CodeSour
     }
 
     /** Identifies code and the environment that it would start in. Outside a run, this stands for the run. */
-    public static String version(PythonCode code) {
+    private static String version(PythonCode code) {
         return UUID.nameUUIDFromBytes(code.archive()) + "/"
                 + UserEnvironment.current().fingerprint();
     }

@@ -1,5 +1,6 @@
 package org.waggle.executor.score;
 
+import org.waggle.executor.reward.external.FunctionReward;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -43,15 +44,11 @@ public record ScoreWorker(ChannelWorker channels, Guarded<Composer> composer) im
                 new Guarded<>("composer", recipe.composer(), timeoutSeconds));
     }
 
-    /**
-     * Returns a copy whose Python rewards use their code as it is now. Executors need not read the files of TRL
-     * rewards.
-     */
+    /** Returns a copy whose Python rewards carry their code as it is now. */
     public ScoreWorker withCode() {
         SortedMap<String, Reward> bound = new TreeMap<>(channels.rewards());
-        bound.replaceAll((name, reward) -> (Reward) Components.replace(reward, TrlReward.class, TrlReward::withCode));
-        bound.replaceAll((name, reward) ->
-                (Reward) Components.replace(reward, PythonReward.class, PythonReward::withCurrentCode));
+        bound.replaceAll(
+                (name, reward) -> (Reward) Components.replace(reward, FunctionReward.class, FunctionReward::withCode));
         return with(bound);
     }
 

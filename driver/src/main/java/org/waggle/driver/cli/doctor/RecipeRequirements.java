@@ -1,5 +1,6 @@
 package org.waggle.driver.cli.doctor;
 
+import org.waggle.driver.run.input.StoredCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -43,24 +44,18 @@ record RecipeRequirements(JavaSparkContext spark, Record recipe) {
     Stream<Probe> probes() {
         Stream<Probe> libraries =
                 new ClusterLibraries(spark).of(recipe).stream().map(LibraryProbe::new);
-        Stream<Probe> imports = Stream.concat(
-                components(PythonReward.class).map(RecipeRequirements::imports),
-                components(PythonComponent.class).map(this::storedImports));
-        return Stream.concat(libraries, imports);
+        return Stream.concat(
+                libraries,
+                Components.find(recipe, PythonComponent.class).stream().distinct().map(this::imports));
     }
 
-    private <C> Stream<C> components(Class<C> type) {
-        return Components.find(recipe, type).stream().distinct();
-    }
-
-    private static Probe imports(PythonReward reward) {
-        return location -> Probe.attempt(PYTHON, location, reward::checkImports);
-    }
-
-    private Probe storedImports(PythonComponent component) {
-        PythonCode code = PythonCode.read(component.file());
-        WorkerProgram program =
-                new WorkerProgram("", component.file(), RunCode.interpreter(component, spark.getConf()), () -> code);
+    private Probe imports(PythonComponent component) {
+        PythonCode code = StoredCode.originals((Record) component).get(component.file());
+        WorkerProgram program = new WorkerProgram(
+                "",
+                component.file(),
+                RunCode.interpreter(component, spark.getConf()),
+                code == null ? WorkerProgram.ofFile(component).code() : () -> code);
         return location -> Probe.attempt(PYTHON, location, () -> PythonImports.check(component, program));
     }
 }

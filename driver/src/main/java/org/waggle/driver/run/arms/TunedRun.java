@@ -132,10 +132,6 @@ public record TunedRun(
                 if (!trial.hasEnded(round)) {
                     announce(trials, trial, round);
                     trials = saved(trials.with(runs.advance(trials, trial, round)), lease);
-                    // Each trial reads the file of a plain function anew, so it may have been edited meanwhile.
-                    if (codeVersion() != trials.codeVersion()) {
-                        return halved(variants, runs, lease);
-                    }
                 }
                 runs.dropBehind(trials, round);
             }

@@ -1,5 +1,7 @@
 package org.waggle.driver.run.evaluation;
 
+import org.waggle.executor.reward.external.FunctionReward;
+import org.waggle.common.recipe.Components;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.HashSet;
@@ -77,7 +79,7 @@ public record TextScorer(ScoreWorker rewards, Function<String, int[]> tokens) {
                 extra.put(field.getKey(), line.shown(field.getKey()));
             }
         });
-        if (TrlReward.isIn(rewards.channels().rewards())) {
+        if (!Components.find(rewards.channels().rewards(), FunctionReward.class).isEmpty()) {
             extra.put(ReservedExtra.ROW, typedRow(line, others));
         }
         Problem prompt = prompt(line);

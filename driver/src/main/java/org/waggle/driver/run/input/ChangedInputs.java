@@ -7,15 +7,13 @@ import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Log;
 import org.waggle.driver.dataset.ChangedData;
 import org.waggle.driver.spark.HadoopSettings;
-import org.waggle.driver.spark.files.PlainRewardFiles;
 
-/** Compares the data and reward files that a resumed run's recipe names with those that it started with. */
+/** Compares the data files that a resumed run's recipe names with those that it started with. */
 public record ChangedInputs(JavaSparkContext spark, RunFolder folder) {
     /** Warns of each one that has changed. */
     public void report(Recipe stored, Log log) {
         Storage storage = HadoopSettings.storage(spark);
         Recipe recipe = new StoredPaths(storage, folder).resolve(stored);
         new ChangedData(spark, folder, log).warnings(recipe).forEach(log::warn);
-        new PlainRewardFiles(storage, folder).warnings(recipe).forEach(log::warn);
     }
 }

@@ -1,5 +1,7 @@
 package org.waggle.driver.run.input;
 
+import java.util.Map;
+import org.waggle.executor.python.PythonCode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +14,6 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Json;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Log;
-import org.waggle.driver.spark.files.PlainRewardFiles;
 
 /** Which version of each Python reward and environment trained which steps of a run. */
 public record CodeHistory(Storage storage, RunFolder folder, Log log) {
@@ -49,10 +50,10 @@ public record CodeHistory(Storage storage, RunFolder folder, Log log) {
         }
     }
 
+    /** Returns the digest of the run's code; empty for a file that only executors have. */
     Optional<String> digest(CodeUse use) {
-        return use.isStored()
-                ? Optional.of(new StoredCode(storage, folder).read(use.file()).digest())
-                : PlainRewardFiles.digest(use.file());
+        Map<String, PythonCode> code = new StoredCode(storage, folder).read((Record) use.component());
+        return Optional.ofNullable(code.get(use.file())).map(PythonCode::digest);
     }
 
     List<Entry> entries() {

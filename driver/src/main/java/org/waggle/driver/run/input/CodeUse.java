@@ -29,9 +29,6 @@ public record CodeUse(String key, String file, List<String> functions, Object co
 
     private static Optional<CodeUse> of(Declared file) {
         String key = file.owners().get(file.owners().size() - 1).getKey();
-        if (file.owner() instanceof PythonReward plain) {
-            return Optional.of(new CodeUse(key, file.value(), List.of(plain.function()), plain));
-        }
         return file.owner() instanceof PythonComponent code
                 ? Optional.of(new CodeUse(key, file.value(), code.entryPoints(), code))
                 : Optional.empty();
@@ -40,11 +37,6 @@ public record CodeUse(String key, String file, List<String> functions, Object co
     /** Returns whether this is a reward rather than an environment. */
     public boolean isReward() {
         return component instanceof Reward;
-    }
-
-    /** Returns whether the run has a copy of the code. Otherwise each start reads the file anew. */
-    public boolean isStored() {
-        return component instanceof PythonComponent;
     }
 
     /** Returns the name of the reward channel that is or wraps this; empty for an environment. */

@@ -48,7 +48,9 @@ public record RunResources(JavaSparkContext spark, RunFolder folder) {
             }
             // A finished phase's file may be gone. If not, it is sent, as a corrupt checkpoint can bring the phase
             // back.
-            return declared.kind() != Resource.Kind.FILE || declared.isLocalFile() || isUsedBy(remaining, declared);
+            boolean mayBeGone = declared.kind() == Resource.Kind.FILE
+                    || (declared.kind() == Resource.Kind.PYTHON && !code.containsKey(declared.value()));
+            return !mayBeGone || declared.isLocalFile() || isUsedBy(remaining, declared);
         });
     }
 

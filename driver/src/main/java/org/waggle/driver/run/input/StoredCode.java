@@ -1,5 +1,7 @@
 package org.waggle.driver.run.input;
 
+import org.waggle.executor.python.PythonComponent;
+import java.util.function.BiPredicate;
 import java.io.File;
 import java.util.List;
 import java.util.Map;
@@ -19,12 +21,14 @@ import org.waggle.executor.python.PythonCode;
 /** The Python code in a run's folder. Like the data, it is copied once, and only a correction replaces it. */
 public record StoredCode(Storage storage, RunFolder folder) {
     /**
-     * Reads a recipe's code from the original files, keyed by the file names in the recipe.
+     * Reads a recipe's code from the original files, keyed by the file names in the recipe. Like every method here, it
+     * leaves out a file that only executors have.
      *
      * @throws org.waggle.common.failure.RunException if a file cannot be read
      */
     public static Map<String, PythonCode> originals(Record recipe) {
-        return files(recipe).collect(Collectors.toMap(file -> file, PythonCode::read));
+        return files(recipe, PythonComponent::isLeftToExecutors)
+                .collect(Collectors.toMap(file -> file, PythonCode::read));
     }
 
     /** Copies the recipe's Python code into the run folder, skipping files that are already stored there. */
@@ -101,8 +105,13 @@ public record StoredCode(Storage storage, RunFolder folder) {
         return new StoredPaths(storage, folder).original(file);
     }
 
-    private static Stream<String> files(Record recipe) {
+    private Stream<String> files(Record recipe) {
+        return files(recipe, (owner, file) -> owner.isLeftToExecutors(original(file)) && !storage.exists(path(file)));
+    }
+
+    private static Stream<String> files(Record recipe, BiPredicate<PythonComponent, String> isLeftOut) {
         return Resources.of(recipe, Resource.Kind.PYTHON).stream()
+                .filter(file -> !(file.owner() instanceof PythonComponent owner && isLeftOut.test(owner, file.value())))
                 .map(Resources.Declared::value)
                 .distinct();
     }

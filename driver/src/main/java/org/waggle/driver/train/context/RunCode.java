@@ -1,5 +1,6 @@
 package org.waggle.driver.train.context;
 
+import org.waggle.executor.reward.external.FunctionReward;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -23,7 +24,6 @@ import org.waggle.executor.python.PythonComponent;
 import org.waggle.executor.python.PythonExecutable;
 import org.waggle.executor.python.WorkerProgram;
 import org.waggle.executor.python.WorkerRuns;
-import org.waggle.executor.reward.external.BoundPythonReward;
 import org.waggle.executor.reward.external.PythonReward;
 import org.waggle.executor.reward.external.TrainerState;
 import org.waggle.executor.reward.external.TrlReward;
@@ -40,7 +40,7 @@ public final class RunCode implements AutoCloseable {
      * Broadcasts the code.
      *
      * @param recipe the recipe with all phases of the run
-     * @param code the Python code, keyed by its file name in the recipe
+     * @param code the Python code, keyed by its file name in the recipe; executors read any other file themselves
      */
     public RunCode(JavaSparkContext spark, Recipe recipe, Map<String, PythonCode> code) {
         code.forEach((file, packed) -> archives.put(file, spark.broadcast(packed.archive())));
@@ -87,17 +87,19 @@ public final class RunCode implements AutoCloseable {
 
     private SortedMap<String, Reward> bind(Map<String, Reward> rewards, Supplier<TrainerState> state) {
         SortedMap<String, Reward> bound = new TreeMap<>(rewards);
-        bound.replaceAll((name, reward) ->
-                (Reward) Components.replace(reward, TrlReward.class, trl -> trl.bind(program(trl), state.get())));
-        bound.replaceAll((name, reward) ->
-                (Reward) Components.replace(reward, PythonReward.class, python -> new BoundPythonReward(python, run)));
+        bound.replaceAll((name, reward) -> (Reward) Components.replace(
+                reward, FunctionReward.class, function -> function.bind(program(function), state.get())));
         return bound;
     }
 
     private WorkerProgram program(PythonComponent component) {
-        Broadcast<byte[]> archive = Objects.requireNonNull(archives.get(component.file()), component.file());
+        String file = component.file();
+        Broadcast<byte[]> archive = archives.get(file);
         return new WorkerProgram(
-                run, component.file(), interpreter(component, conf), () -> new PythonCode(archive.value()));
+                run,
+                file,
+                interpreter(component, conf),
+                archive == null ? WorkerProgram.ofFile(component).code() : () -> new PythonCode(archive.value()));
     }
 
     /** Returns the Python interpreter that a component names, else PySpark's; empty for the default. */

@@ -1,5 +1,6 @@
 package org.waggle.driver.train.script;
 
+import org.waggle.executor.reward.external.FunctionReward;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Map;
@@ -88,7 +89,7 @@ public final class ScriptChannel {
     }
 
     /** Returns whether this script calls a channel's function. */
-    boolean serves(String channel, TrlReward reward) {
+    boolean serves(String channel, FunctionReward reward) {
         return reward.process() == TrlReward.Location.SCRIPT && channels.contains(channel);
     }
 

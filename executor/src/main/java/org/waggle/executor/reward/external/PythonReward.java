@@ -26,39 +26,37 @@ import org.waggle.executor.python.WorkerMessages;
 import org.waggle.executor.python.WorkerProgram;
 
 /**
- * A reward function in a Python file. Each executor runs it in a subprocess, which starts on first use and restarts
- * after a crash or timeout. Unlike a {@link TrlReward}, it receives text: the keyword arguments {@code prompts},
- * {@code completions}, {@code answer} and the problem's other columns, each a list with an entry per completion of a
- * group. It gets only the keywords that its signature accepts, and returns a list of numbers.
+ * A reward function that receives text: the keyword arguments {@code prompts}, {@code completions}, {@code answer} and
+ * the problem's other columns, each a list with an entry per completion of a group. It gets only the keywords that its
+ * signature accepts, and returns a list of numbers. The worker calls it like a {@link TrlReward} instead if it reads a
+ * conversation as messages, or requires an argument that only TRL passes.
  */
 @Doc("A Python function f(prompts, completions, answer, **columns) that takes lists of strings and returns a list"
-        + " of numbers.")
+        + " of numbers. One that reads them as messages is called as a TRL function.")
 public record PythonReward(
         @Shorthand("(?s).*\\.py")
-        @Resource(Resource.Kind.FILE)
-        @Doc("The Python file. It is sent to the executors with its modules and small data files.")
+        @Resource(Resource.Kind.PYTHON)
+        @Doc("The Python file. The run stores it and sends it to the executors, unless only they have it.")
         String file,
 
         @Default("reward") @Doc("Name of the function.") String function,
 
-        @Default("''") @Doc("The Python interpreter; if empty, the one that started Waggle, or on a cluster python3.")
+        @Default("''")
+        @Doc("The Python interpreter; if empty, spark.pyspark.python, PYSPARK_PYTHON, the driver's Python or python3.")
         String executable,
 
         @Default("20")
-        @Doc("Timeout per call in seconds, after which the process is killed; keep it below"
-                + " engine.component-timeout-seconds.")
+        @Doc("Time limit of one call in seconds, including imports.")
         int timeoutSeconds)
-        implements Reward, PythonFunction, FunctionInFile {
-    /** Checks what can be checked without Python. */
+        implements FunctionReward {
+    /** Validates the settings without reading the file. */
     public PythonReward {
-        Check.that(!file.isBlank(), "file", "''", "must be a Python file");
-        Check.that(function.matches("[A-Za-z_][A-Za-z0-9_]*"), "function", function, "must be the name of a function");
-        Check.that(timeoutSeconds >= 1, "timeout-seconds", timeoutSeconds, "must be >= 1");
+        FunctionReward.check(file, function, timeoutSeconds);
     }
 
     @Override
-    public Set<String> neededColumns(Set<String> columns) {
-        return Set.of();
+    public boolean isLeftToExecutors(String original) {
+        return !UserEnvironment.current().file(original).exists();
     }
 
     @Override
@@ -67,77 +65,7 @@ public record PythonReward(
     }
 
     @Override
-    public boolean takesSourceColumns() {
-        return true;
-    }
-
-    /**
-     * Returns the reward for use outside a run, with a worker for the file as it is now. A file that only executors
-     * have keeps one worker.
-     */
-    public Reward withCurrentCode() {
-        return UserEnvironment.current().file(file).isFile()
-                ? new BoundPythonReward(this, WorkerProgram.version(PythonCode.read(file)))
-                : this;
-    }
-
-    @Override
-    public Scores score(Group group, StepContext context) {
-        return score("", group, context);
-    }
-
-    Scores score(String run, Group group, StepContext context) {
-        return WorkerMessages.scores(toString(), call(run, request("python", group, context.optionalColumns())));
-    }
-
-    @Override
-    public Optional<String> mismatch(PlannedCall planned) {
-        return planned.mismatch(
-                request("check-python", planned.group(), planned.optionalColumns()),
-                check -> WorkerMessages.checked(toString(), call(planned.run(), check)));
-    }
-
-    private ObjectNode request(String convention, Group group, Set<String> optionalColumns) {
-        ObjectNode request = WorkerMessages.request(convention)
-                .put("function", function)
-                .put("has_outputs", RewardRequest.hasOutputs(group));
-        request.set("text", RewardRequest.of(group, optionalColumns));
-        return RewardRequest.withImages(request, group.problem()).set("typed", RewardRequest.typed(group));
-    }
-
-    /** Loads the function without calling it; see {@link PythonImports}. */
-    public String checkImports() {
-        return PythonImports.check(file, List.of(function), this::start, timeoutSeconds);
-    }
-
-    private String interpreter() {
-        String python = executable.isBlank() ? PythonCode.ownPython() : executable;
-        return python.isEmpty() ? "python3" : python;
-    }
-
-    private PythonProcess start() {
-        Path path = ResourceFiles.locate(file).toAbsolutePath().normalize();
-        return PythonProcess.start(
-                toString(),
-                UserEnvironment.current().process(interpreter()),
-                Map.of(
-                        "file",
-                        path.toString(),
-                        "root",
-                        LocalImports.rootOf(path).toString()));
-    }
-
-    private String call(String run, ObjectNode request) {
-        return PythonCalls.of(run, this).call(toString(), this::start, request.toString(), timeoutSeconds);
-    }
-
-    @Override
     public String toString() {
-        return "function %s of %s".formatted(function, file);
-    }
-
-    @Override
-    public boolean supports(String mediaType) {
-        return true;
+        return "reward function " + function + PythonCode.origin(file);
     }
 }

@@ -25,8 +25,8 @@ import org.waggle.executor.python.WorkerMessages;
 import org.waggle.executor.python.WorkerProgram;
 import org.waggle.executor.tokenizer.ReservedExtra;
 
-/** Scores a group with a {@link TrlReward} at one step: builds the worker's request and reads its response. */
-public record TrlCall(TrlReward reward, WorkerProgram program, TrainerState state) implements PythonFunction {
+/** Scores a group with a {@link FunctionReward} at one step: builds the worker's request and reads its response. */
+public record TrlCall(FunctionReward reward, WorkerProgram program, TrainerState state) implements PythonFunction {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
     private static final String ANSWER = "answer";
     private static final int CONCURRENT_ASYNC_GROUPS = 32;
@@ -36,13 +36,27 @@ public record TrlCall(TrlReward reward, WorkerProgram program, TrainerState stat
         return reward.hasTimeLimit();
     }
 
+    @Override
+    public boolean judgesAlone() {
+        return reward.judgesAlone();
+    }
+
+    /** Returns whether the function is always called as in TRL, and never with text. */
+    public boolean isTrl() {
+        return reward instanceof TrlReward;
+    }
+
+    private String convention() {
+        return isTrl() ? "trl" : "python";
+    }
+
     /**
-     * Returns how many groups to score at once: several for an async function, else 1. This loads the code, so a load
+     * Returns how many groups to score at once: several for an async TRL function, else 1. This loads the code, so a load
      * error stops the run even if failed rewards are dropped.
      */
     @Override
     public int concurrentGroups() {
-        return isAsync() ? CONCURRENT_ASYNC_GROUPS : 1;
+        return isAsync() && isTrl() ? CONCURRENT_ASYNC_GROUPS : 1;
     }
 
     @Override
@@ -107,7 +121,7 @@ public record TrlCall(TrlReward reward, WorkerProgram program, TrainerState stat
     @Override
     public Optional<String> mismatch(PlannedCall call) {
         TrlCall separate = new TrlCall(reward, program.inRun(call.run()), state);
-        return mismatch(call, check -> separate.send("check-trl", check));
+        return mismatch(call, check -> separate.send("check-" + convention(), check));
     }
 
     /** As {@link #mismatch(PlannedCall)}, with the process that answers the check. */
@@ -128,11 +142,11 @@ public record TrlCall(TrlReward reward, WorkerProgram program, TrainerState stat
     private List<JsonNode> results(Group group, ObjectNode request) {
         TrlArguments arguments = new TrlArguments(group, reward.messages());
         arguments.addTo(request);
-        return results(arguments, isAsync() ? sendConcurrently("trl-async", request) : send("trl", request));
+        return results(arguments, isTrl() && isAsync() ? sendConcurrently("trl-async", request) : send(convention(), request));
     }
 
-    private static List<JsonNode> results(TrlArguments arguments, JsonNode response) {
-        for (TrlDifference difference : arguments.differences()) {
+    private List<JsonNode> results(TrlArguments arguments, JsonNode response) {
+        for (TrlDifference difference : isTrl() ? arguments.differences() : Set.<TrlDifference>of()) {
             ((ObjectNode) response.path("metrics"))
                     .putArray(difference.metric())
                     .add(1.0);
@@ -180,7 +194,7 @@ public record TrlCall(TrlReward reward, WorkerProgram program, TrainerState stat
 
     private ObjectNode request(Group group, Seed seed, Set<String> optionalColumns) {
         ObjectNode text = RewardRequest.of(group, optionalColumns);
-        if (group.problem().answer().isEmpty() && !optionalColumns.contains(ANSWER)) {
+        if (isTrl() && group.problem().answer().isEmpty() && !optionalColumns.contains(ANSWER)) {
             text.remove(ANSWER);
         }
         int firstSample = group.completions().stream()

@@ -17,10 +17,7 @@ import org.waggle.executor.python.PythonCode;
 import org.waggle.executor.python.PythonComponent;
 import org.waggle.executor.python.WorkerProgram;
 
-/**
- * A reward function as TRL's {@code GRPOTrainer} calls it, except that one call scores one group. A run {@link #bind
- * binds} it to the code that it has stored; outside a run the file is read.
- */
+/** A reward function as TRL's {@code GRPOTrainer} calls it, except that one call scores one group. */
 @Doc("A Python reward function written for TRL's GRPOTrainer. The run stores the code and sends it to the executors.")
 public record TrlReward(
         @Resource(Resource.Kind.PYTHON)
@@ -46,7 +43,7 @@ public record TrlReward(
         @Doc("executors: one call per group. script: one call per batch in the Python script that trains, if there is"
                 + " one; its reward_process sets this.")
         Location process)
-        implements Reward, PythonComponent, PythonFunction, FunctionInFile {
+        implements FunctionReward {
     /** The form of the messages in {@code completions}. */
     public enum Messages {
         /** Each message's content is the unparsed text that the policy generated or received. */
@@ -65,9 +62,7 @@ public record TrlReward(
 
     /** Validates the settings without reading the file. */
     public TrlReward {
-        Check.that(file.matches(PythonCode.FILE), "file", file, "must be a .py file");
-        Check.that(function.matches("(?U)\\w+"), "function", function, "must be the name of a function");
-        Check.that(timeoutSeconds >= 1, "timeout-seconds", timeoutSeconds, "must be >= 1");
+        FunctionReward.check(file, function, timeoutSeconds);
     }
 
     /** Returns whether any of the rewards is or wraps a TRL function. */
@@ -75,65 +70,8 @@ public record TrlReward(
         return !Components.find(rewards, TrlReward.class).isEmpty();
     }
 
-    /** Returns the reward for one step of a run. */
-    public Reward bind(WorkerProgram program, TrainerState state) {
-        return new TrlCall(this, program, state);
-    }
-
-    /**
-     * Reads the Python file now and returns a reward that carries the code. Outside a run, this spares executors from
-     * reading the file.
-     */
-    public Reward withCode() {
-        return bind(WorkerProgram.of(this, PythonCode.read(file)), TrainerState.NONE);
-    }
-
-    @Override
-    public List<String> entryPoints() {
-        return List.of(function);
-    }
-
-    @Override
-    public Scores score(Group group, StepContext context) {
-        return fromFile().score(group, context);
-    }
-
-    @Override
-    public int concurrentGroups() {
-        return fromFile().concurrentGroups();
-    }
-
-    @Override
-    public Optional<String> mismatch(PlannedCall call) {
-        return fromFile().mismatch(call);
-    }
-
-    private TrlCall fromFile() {
-        return new TrlCall(this, WorkerProgram.ofFile(this), TrainerState.NONE);
-    }
-
-    @Override
-    public Set<String> neededColumns(Set<String> columns) {
-        return Set.of();
-    }
-
-    @Override
-    public boolean takesSourceColumns() {
-        return true;
-    }
-
-    @Override
-    public boolean hasTimeLimit() {
-        return false;
-    }
-
     @Override
     public String toString() {
         return "reward function " + function + PythonCode.origin(file);
-    }
-
-    @Override
-    public boolean supports(String mediaType) {
-        return true;
     }
 }

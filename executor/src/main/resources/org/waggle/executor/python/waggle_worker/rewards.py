@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import contextlib
+import copy
 import dataclasses
 import functools
 import inspect
@@ -17,11 +19,13 @@ from waggle_worker.errors import UsageError
 from waggle_worker.images import PromptImages
 from waggle_worker.outputs import output_keywords, require_outputs
 from waggle_worker.results import decoded
+from waggle_worker.texts import AS_MESSAGES, READS, Text
 from waggle_worker.threads import MAIN
 
 CALLING_CONVENTION = (
     "a reward function takes lists by keyword, as in def reward(prompts, completions, **kwargs), and returns a list of scores"
 )
+TRL_PARAMETERS = {"completion_ids", "trainer_state", "log_metric", "log_extra"}
 
 
 def missing_parameters(signature: inspect.Signature, keywords: Mapping[str, Any]) -> list[str]:
@@ -60,10 +64,46 @@ def text_keywords(function: Callable[..., Any], request: dict[str, Any]) -> dict
     return accepted(signature, keywords)
 
 
-def call_with_text(function: Callable[..., Any], request: dict[str, Any]) -> dict[str, Any]:
-    """Calls a reward of `type: python`."""
-    scores = scores_of(MAIN.wait(function(**text_keywords(function, request))))
-    return {"scores": [None if score is None else float(score) for score in scores]}
+def requires_trl(function: Callable[..., Any], request: dict[str, Any]) -> bool:
+    """Returns whether a function has a required parameter that only TRL's convention fills."""
+    try:
+        signature = inspect.signature(function, follow_wrapped=False)
+    except ValueError:  # Compiled functions may have no signature.
+        return False
+    return not TRL_PARAMETERS.isdisjoint(missing_parameters(signature, {**request["text"], **request["typed"]}))
+
+
+def python_keywords(function: Callable[..., Any], request: dict[str, Any]) -> dict[str, Any]:
+    return trl_keywords(function, request, Logs()) if requires_trl(function, request) else text_keywords(function, request)
+
+
+def call_as_python(function: Callable[..., Any], request: dict[str, Any]) -> dict[str, Any]:
+    """Calls a reward of `type: python` with strings, or as a TRL function if it turns out to be one.
+
+    Each call decides anew, so that no score depends on what this process has scored before.
+    """
+    if requires_trl(function, request):
+        return call_as_trl(function, request)
+    if any(isinstance(completion, list) for completion in request["arguments"]["completions"]):
+        READS.clear()
+        # A failure is left to the next call, since some libraries refuse a subclass of str.
+        with contextlib.suppress(Exception):
+            response = call_with_text(function, copy.deepcopy(request), Text)
+            if not READS:
+                return response
+        if AS_MESSAGES in READS:
+            return call_as_trl(function, request)
+    return call_with_text(function, request)
+
+
+def call_with_text(function: Callable[..., Any], request: dict[str, Any], string: type[str] = str) -> dict[str, Any]:
+    """Calls a function with its prompts and completions as instances of `string`. It must return a number for each."""
+    request["text"].update({name: list(map(string, request["text"][name])) for name in ("prompts", "completions")})
+    seed_generators(request["seed"])
+    response = trl_response(MAIN.wait(function(**text_keywords(function, request))), size_of(request), Logs())
+    if None in response["scores"]:
+        raise UsageError("it returned None or NaN, but must return a number (only with type: trl does None skip a completion)")
+    return response
 
 
 def scores_of(result: Any) -> Any:
@@ -202,10 +242,10 @@ def check_signature(keywords_of: Callable[..., Any], function: Callable[..., Any
 
 
 CONVENTIONS: dict[str, Any] = {
-    "python": call_with_text,
+    "python": call_as_python,
     "trl": call_as_trl,
     "trl-async": await_as_trl,
     "inspect": inspected,
-    "check-python": functools.partial(check_signature, text_keywords),
+    "check-python": functools.partial(check_signature, python_keywords),
     "check-trl": functools.partial(check_signature, functools.partial(trl_keywords, logs=Logs())),
 }

@@ -29,7 +29,7 @@ from waggle_worker.threads import MAIN
 from waggle_worker.user_code import Code
 from waggle_worker.variables import Snapshot, StateWatch
 
-ADVICE = "select one with the key function, as in {type: trl, file: FILE, function: NAME} for TRL's convention"
+ADVICE = "select one with the key function, as in {type: python, file: FILE, function: NAME}"
 EXIT_SECONDS = 10
 # RewardKeepsState.java reads these metrics.
 STATE_METRIC = "differs_from_trl/reward_state/{function}/{variable}"

@@ -28,21 +28,16 @@ COPIES = "waggle_copy_of_"
 
 
 class Code:
-    """The user's code: a file on this machine, or an archive that PythonCode.java wrote. It is loaded on first use."""
+    """The user's code, as an archive that PythonCode.java wrote. It is loaded on first use."""
 
     def __init__(self, description: dict[str, str]) -> None:
         self.loaded: Any = None
         self.pickled = b""
-        self.manifest: dict[str, Any] = {}
-        if "archive" in description:
-            self.unpack(zipfile.ZipFile(io.BytesIO(base64.b64decode(description["archive"]))))
-        else:
-            self.file, self.root = description["file"], description["root"]
-            sys.path[:0] = dict.fromkeys([self.root, os.path.dirname(self.file)])
-        self.upload = enter(self.manifest["roots"][0] if self.manifest.get("roots") else description.get("root", "/"))
+        self.unpack(zipfile.ZipFile(io.BytesIO(base64.b64decode(description["archive"]))))
+        self.upload = enter(self.manifest["roots"][0] if self.manifest["roots"] else "/")
 
     def unpack(self, archive: zipfile.ZipFile) -> None:
-        self.manifest = json.loads(archive.read("manifest.json"))
+        self.manifest: dict[str, Any] = json.loads(archive.read("manifest.json"))
         roots = list(self.manifest["roots"])
         sources = [name for name in archive.namelist() if name.endswith(".py")]
         # Unchanged originals are preferred, because they have their data files beside them.

@@ -51,8 +51,6 @@ class PythonRewardTest {
                 global calls
                 calls += 1
                 if completions[0] == "die":
-                    sys.stderr.write("out of luck\\n")
-                    sys.stderr.flush()
                     os._exit(3)
                 if completions[0] == "sleep":
                     time.sleep(600)
@@ -93,7 +91,7 @@ class PythonRewardTest {
         for (int value : new int[] {1, 20}) {
             Files.writeString(Path.of(reward.file()), "def reward(completions): return [%d]".formatted(value));
 
-            assertThat(reward.withCurrentCode()
+            assertThat(reward.withCode()
                             .score(Examples.group(PROBLEM, "x"), Examples.CONTEXT)
                             .values())
                     .containsExactly(value);
@@ -174,9 +172,10 @@ class PythonRewardTest {
     void whatItRaisesIsToldWithItsLine() {
         assertThatThrownBy(() -> scores(new PythonReward(file.toString(), "number", "python3", 300), "x"))
                 .isInstanceOf(RunException.class)
-                .hasMessage("function number of %s failed: ValueError: could not convert string to float: 'x'"
-                                .formatted(file)
-                        + " (rewards.py line 11)");
+                .hasMessageStartingWith(
+                        "The reward function number of %s failed: ValueError: could not convert string to float: 'x'"
+                                        .formatted(file)
+                                + " (rewards.py line 11)");
         assertThatThrownBy(() -> scores(new PythonReward(file.toString(), "missing", "python3", 300), "x"))
                 .isInstanceOf(RunException.class)
                 .hasMessageContaining("AttributeError: module 'rewards' has no attribute 'missing'");
@@ -191,12 +190,12 @@ class PythonRewardTest {
             assertThatThrownBy(() -> scores(reward, "die"))
                     .isInstanceOf(RunException.class)
                     .hasMessage(
-                            "Cannot call function counted of %s: its process ended with exit code 3; standard error: out of luck"
+                            "Cannot call reward function counted of %s: its process ended with exit code 3"
                                     .formatted(file));
             assertThat(scores(reward, "a")).containsExactly(1);
             assertThatThrownBy(() -> scores(reward, "sleep"))
                     .isInstanceOf(RunException.class)
-                    .hasMessage("Cannot call function counted of %s: it took longer than %d s (timeout-seconds)"
+                    .hasMessage("Cannot call reward function counted of %s: it took longer than %d s (timeout-seconds)"
                             .formatted(file, seconds));
             assertThat(scores(reward, "a")).containsExactly(1);
         });
@@ -204,8 +203,55 @@ class PythonRewardTest {
 
     @Test
     void whatIsNoNumberIsNoScore() {
-        assertThat(scores(new PythonReward(file.toString(), "nothing", "python3", 300), "x"))
-                .containsExactly(Double.NaN);
+        assertThatThrownBy(() -> scores(reward("nothing"), "x"))
+                .hasMessageContaining("it returned None or NaN, but must return a number");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '~', textBlock = """
+        def reward(completions): return [len(c) for c in completions]
+        def reward(completions): return [len(c[0]["content"]) for c in completions]
+        def reward(completions): return [sum(len(m.get("content")) for m in c) for c in completions]
+        def reward(completions): return [sum(map(str.isalpha, c)) for c in completions]
+        async def reward(completions): return [len(c[-1]["content"]) for c in completions]
+        def reward(prompts, completions): return [len(c[0]["content"]) * len(p) for p, c in zip(prompts, completions)]
+        def reward(completions, completion_ids): return [len(c) * len(c[0]["content"]) for c in completions]
+        import sys; reward = lambda completions: [len(sys.intern(c)) for c in completions]
+        import pickle; reward = lambda completions: [len(c) * (b"waggle" not in pickle.dumps(c)) for c in completions]
+        """)
+    void aConversationArrivesInTheFormThatTheFunctionReads(String source) throws IOException {
+        assertThat(chatScores(source, "", "abc")).containsExactly(0, 3);
+    }
+
+    @Test
+    void aFunctionThatCatchesItsErrorsStillGetsItsForm() throws IOException {
+        String source = """
+                def one(c):
+                    try:
+                        return len(%s)
+                    except:
+                        return -1
+
+                def reward(completions):
+                    return [one(c) for c in completions]
+                """;
+
+        assertThat(chatScores(source.formatted("c[0]['content']"), "", "abc")).containsExactly(0, 3);
+        assertThat(chatScores(source.formatted("c[0]"), "", "abc")).containsExactly(-1, 1);
+    }
+
+    @Test
+    void aFunctionOfMessagesMayLeaveACompletionOut() throws IOException {
+        String source = "def reward(completions): return [len(c[0]['content']) or None for c in completions]";
+
+        assertThat(chatScores(source, "", "abc")).containsExactly(Double.NaN, 3);
+    }
+
+    private static double[] chatScores(String source, String... texts) throws IOException {
+        Problem chat = new Problem("p", "Hello", "", Map.of(ReservedExtra.ROW, "{\"conversational\": true}"));
+        return written("chat.py", source)
+                .score(Examples.group(chat, texts), Examples.CONTEXT)
+                .values();
     }
 
     @Test
@@ -227,9 +273,9 @@ class PythonRewardTest {
 
     @Test
     void aPythonThatIsNotThereIsNamed() {
-        assertThatThrownBy(() -> scores(new PythonReward("f.py", "f", "no-such-python", 1), "x"))
+        assertThatThrownBy(() -> scores(new PythonReward(file.toString(), "f", "no-such-python", 1), "x"))
                 .isInstanceOf(RunException.class)
-                .hasMessageStartingWith("Cannot start Python for function f of f.py: Cannot run program")
+                .hasMessageStartingWith("Cannot start Python for reward function f of %s: Cannot run program".formatted(file))
                 .hasMessageEndingWith("(see its key executable)");
     }
 
