@@ -8,10 +8,9 @@ public enum ResumeWarning implements WarningKind {
     CHANGED_CODE_IGNORED("A reward, a tool or an environment was edited or replaced after the run stored its code. A "
             + "resumed run continues with the stored code. To use the new code, pass it to `waggle.resume`, or"
             + " its file to `waggle train --resume RUN --reward`."),
-    CHANGED_CODE_USED(
-            "A function of a `waggle.trl` trainer, or a reward that runs in the script,"
-                    + " was edited after the run started. The run continues with the new code, and records from which step."
-                    + " To train on one reward throughout, restore it or start another run."),
+    CHANGED_CODE_USED("A function of a `waggle.trl` trainer, or a reward that runs in the script,"
+            + " was edited after the run started. The run continues with the new code, and records from which step."
+            + " To train on one reward throughout, restore it or start another run."),
     CHANGED_MODEL_IGNORED(
             "A script resumes a run that started from another model than the one that it now passes. The run"
                     + " continues from its own checkpoint. To train the other model, do not resume."),

@@ -1,7 +1,6 @@
 package org.waggle.executor.python;
 
 import java.util.List;
-import java.util.function.Supplier;
 import org.waggle.common.architecture.Script;
 
 /**

@@ -9,8 +9,6 @@ import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -94,8 +92,7 @@ public final class PythonProcess {
      *
      * @param function names the callee in messages
      * @param python has the interpreter as its command
-     * @param code an {@code archive} in Base64, or the {@code libraries} of a process that only
-     *     forks workers
+     * @param code an {@code archive} in Base64, or the {@code libraries} of a process that only forks workers
      */
     public static PythonProcess start(String function, ProcessBuilder python, Map<String, String> code) {
         try {

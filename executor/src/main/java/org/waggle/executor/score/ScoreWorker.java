@@ -1,6 +1,5 @@
 package org.waggle.executor.score;
 
-import org.waggle.executor.reward.external.FunctionReward;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -26,8 +25,7 @@ import org.waggle.common.spi.Sampler;
 import org.waggle.common.spi.StepContext;
 import org.waggle.executor.composer.WeightedSum;
 import org.waggle.executor.guard.Guarded;
-import org.waggle.executor.reward.external.PythonReward;
-import org.waggle.executor.reward.external.TrlReward;
+import org.waggle.executor.reward.external.FunctionReward;
 import org.waggle.executor.rollout.CandidateScorer;
 
 /**

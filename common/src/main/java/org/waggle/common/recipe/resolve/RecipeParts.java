@@ -7,7 +7,7 @@ import org.waggle.common.recipe.yaml.RecordReader;
 import org.waggle.common.recipe.yaml.YamlNode;
 
 /** Cuts a recipe down to some of its keys, so that they can be read without its models, rewards and phases. */
-final class RecipeParts {
+public final class RecipeParts {
     private RecipeParts() {}
 
     /** Returns whether a YAML node is a whole or partial recipe, rather than a single component. */
@@ -15,6 +15,16 @@ final class RecipeParts {
         return node instanceof YamlNode.Mapping mapping
                 && !mapping.values().containsKey("type")
                 && names(Recipe.class).stream().anyMatch(mapping.values()::containsKey);
+    }
+
+    /**
+     * Returns whether the root is a recipe fragment with this key. A map with {@code type} is a component, even if it
+     * has the key.
+     */
+    public static boolean isPart(YamlNode root, String key) {
+        return root instanceof YamlNode.Mapping mapping
+                && mapping.values().containsKey(key)
+                && !mapping.values().containsKey("type");
     }
 
     /**

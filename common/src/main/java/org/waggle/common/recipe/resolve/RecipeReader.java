@@ -279,7 +279,7 @@ public final class RecipeReader {
      */
     public RewardRecipe rewards(String source, String yamlText) {
         YamlNode root = ShortForms.rewardsByName(parsed(source, yamlText));
-        if (isPart(root, "rewards")) {
+        if (RecipeParts.isPart(root, "rewards")) {
             return (RewardRecipe) records.read(RewardRecipe.class, complete(RewardRecipe.class, root), "");
         }
         Reward reward = (Reward) records.read(Reward.class, complete(Reward.class, root), "");
@@ -313,7 +313,7 @@ public final class RecipeReader {
      */
     public TaskRecipe task(String source, String yamlText, SortedMap<String, Reward> otherwise) {
         YamlNode root = parsed(source, yamlText);
-        return isPart(root, "task")
+        return RecipeParts.isPart(root, "task")
                 ? (TaskRecipe) records.read(TaskRecipe.class, complete(TaskRecipe.class, root), "")
                 : new TaskRecipe((Task) records.read(Task.class, complete(Task.class, root), ""), otherwise);
     }
@@ -341,16 +341,6 @@ public final class RecipeReader {
         YamlNode root = parsed(source, yamlText);
         YamlNode recipe = RecipeParts.isRecipe(root) ? root : ShortForms.map("environment", root);
         return part(EnvironmentRecipe.class, overridden(source, recipe, overrides));
-    }
-
-    /**
-     * Returns whether the root is a recipe fragment with this key. A map with {@code type} is a component, even if it
-     * has the key.
-     */
-    public static boolean isPart(YamlNode root, String key) {
-        return root instanceof YamlNode.Mapping mapping
-                && mapping.values().containsKey(key)
-                && !mapping.values().containsKey("type");
     }
 
     private YamlNode complete(Class<?> type, YamlNode part) {

@@ -1,6 +1,5 @@
 package org.waggle.driver.cli.doctor;
 
-import org.waggle.driver.run.input.StoredCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -9,6 +8,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Components;
 import org.waggle.common.spi.Resources;
 import org.waggle.common.spi.Resources.Declared;
+import org.waggle.driver.run.input.StoredCode;
 import org.waggle.driver.spark.files.ClusterLibraries;
 import org.waggle.driver.spark.files.ClusterResources;
 import org.waggle.driver.train.context.RunCode;
@@ -16,7 +16,6 @@ import org.waggle.executor.python.PythonCode;
 import org.waggle.executor.python.PythonComponent;
 import org.waggle.executor.python.PythonImports;
 import org.waggle.executor.python.WorkerProgram;
-import org.waggle.executor.reward.external.PythonReward;
 
 /** Checks what a training or job recipe needs on executors: files, native libraries and Python packages. */
 record RecipeRequirements(JavaSparkContext spark, Record recipe) {
@@ -46,7 +45,9 @@ record RecipeRequirements(JavaSparkContext spark, Record recipe) {
                 new ClusterLibraries(spark).of(recipe).stream().map(LibraryProbe::new);
         return Stream.concat(
                 libraries,
-                Components.find(recipe, PythonComponent.class).stream().distinct().map(this::imports));
+                Components.find(recipe, PythonComponent.class).stream()
+                        .distinct()
+                        .map(this::imports));
     }
 
     private Probe imports(PythonComponent component) {

@@ -14,6 +14,7 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.RewardRecipe;
 import org.waggle.common.recipe.TaskRecipe;
+import org.waggle.common.recipe.resolve.RecipeParts;
 import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.recipe.resolve.ResolutionContext;
 import org.waggle.common.recipe.yaml.RecordReader;
@@ -211,7 +212,7 @@ final class TaskOptions {
     /** Returns the keys {@code task} and {@code rewards} of a recipe. */
     YamlNode.Mapping taskAndRewards() {
         YamlNode given = parsed("--task", Objects.requireNonNull(task));
-        YamlNode.Mapping keys = RecipeReader.isPart(given, "task")
+        YamlNode.Mapping keys = RecipeParts.isPart(given, "task")
                 ? (YamlNode.Mapping) given
                 : new YamlNode.Mapping(new LinkedHashMap<>(Map.of("task", given)), given.place());
         RecordReader.requireKnown(TaskRecipe.class, keys, "");
@@ -226,7 +227,7 @@ final class TaskOptions {
                     "Missing value: --reward (--task has no rewards; the environment's own is --reward environment)");
         }
         YamlNode given = parsed("--reward", reward == null ? USUAL_REWARD : reward);
-        return RecipeReader.isPart(given, REWARDS)
+        return RecipeParts.isPart(given, REWARDS)
                 ? YamlPath.child(given, REWARDS).orElseThrow()
                 : given;
     }

@@ -9,8 +9,8 @@ import org.waggle.common.storage.TextFiles;
 import org.waggle.executor.task.DataFormat;
 
 /**
- * A recipe fragment passed as a command-line argument: inline YAML or the path of a YAML file. The path of a dataset
- * or of a Python file is not opened, but parsed as a YAML string, as in a recipe.
+ * A recipe fragment passed as a command-line argument: inline YAML or the path of a YAML file. The path of a dataset or
+ * of a Python file is not opened, but parsed as a YAML string, as in a recipe.
  */
 public record YamlArgument(String argument) {
     /** Parses YAML into a value. */

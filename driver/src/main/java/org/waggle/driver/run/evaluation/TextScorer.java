@@ -1,7 +1,5 @@
 package org.waggle.driver.run.evaluation;
 
-import org.waggle.executor.reward.external.FunctionReward;
-import org.waggle.common.recipe.Components;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.HashSet;
@@ -25,13 +23,14 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.data.StopReason;
 import org.waggle.common.data.TokenTrace;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.Components;
 import org.waggle.common.recipe.FailedReward;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.RewardRecipe;
 import org.waggle.driver.dataset.format.DatasetFormats;
 import org.waggle.driver.dataset.format.InferenceRows;
 import org.waggle.driver.dataset.schema.BadRow;
-import org.waggle.executor.reward.external.TrlReward;
+import org.waggle.executor.reward.external.FunctionReward;
 import org.waggle.executor.score.OwnRowsOnly;
 import org.waggle.executor.score.ScoreWorker;
 import org.waggle.executor.task.RowTask;

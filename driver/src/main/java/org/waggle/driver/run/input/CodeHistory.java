@@ -1,10 +1,9 @@
 package org.waggle.driver.run.input;
 
-import java.util.Map;
-import org.waggle.executor.python.PythonCode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.checkpoint.RunFolder;
@@ -14,6 +13,7 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Json;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Log;
+import org.waggle.executor.python.PythonCode;
 
 /** Which version of each Python reward and environment trained which steps of a run. */
 public record CodeHistory(Storage storage, RunFolder folder, Log log) {

@@ -9,7 +9,6 @@ import org.waggle.common.spi.Resources;
 import org.waggle.common.spi.Resources.Declared;
 import org.waggle.common.spi.Reward;
 import org.waggle.executor.python.PythonComponent;
-import org.waggle.executor.reward.external.PythonReward;
 
 /**
  * A reward or an environment of a recipe that is the user's Python code.

@@ -1,11 +1,10 @@
 package org.waggle.driver.run.input;
 
-import org.waggle.executor.python.PythonComponent;
-import java.util.function.BiPredicate;
 import java.io.File;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
@@ -17,6 +16,7 @@ import org.waggle.common.spi.Resources;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.format.Fingerprint;
 import org.waggle.executor.python.PythonCode;
+import org.waggle.executor.python.PythonComponent;
 
 /** The Python code in a run's folder. Like the data, it is copied once, and only a correction replaces it. */
 public record StoredCode(Storage storage, RunFolder folder) {

@@ -1,8 +1,6 @@
 package org.waggle.driver.train.context;
 
-import org.waggle.executor.reward.external.FunctionReward;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -24,9 +22,8 @@ import org.waggle.executor.python.PythonComponent;
 import org.waggle.executor.python.PythonExecutable;
 import org.waggle.executor.python.WorkerProgram;
 import org.waggle.executor.python.WorkerRuns;
-import org.waggle.executor.reward.external.PythonReward;
+import org.waggle.executor.reward.external.FunctionReward;
 import org.waggle.executor.reward.external.TrainerState;
-import org.waggle.executor.reward.external.TrlReward;
 
 /** Broadcasts a run's Python code, and binds its rewards and environment to that code and to the current step. */
 public final class RunCode implements AutoCloseable {

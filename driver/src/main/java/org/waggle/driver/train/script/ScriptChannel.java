@@ -1,6 +1,5 @@
 package org.waggle.driver.train.script;
 
-import org.waggle.executor.reward.external.FunctionReward;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +13,7 @@ import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Reward;
 import org.waggle.executor.python.WorkerMessages;
+import org.waggle.executor.reward.external.FunctionReward;
 import org.waggle.executor.reward.external.TrlCall;
 import org.waggle.executor.reward.external.TrlReward;
 

@@ -1,29 +1,11 @@
 package org.waggle.executor.reward.external;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
-import org.waggle.common.data.Group;
-import org.waggle.common.data.Scores;
 import org.waggle.common.data.Shorthand;
-import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Resource;
-import org.waggle.common.spi.ResourceFiles;
-import org.waggle.common.spi.Reward;
-import org.waggle.common.spi.StepContext;
 import org.waggle.common.storage.UserEnvironment;
-import org.waggle.executor.python.LocalImports;
-import org.waggle.executor.python.PythonCalls;
 import org.waggle.executor.python.PythonCode;
-import org.waggle.executor.python.PythonImports;
-import org.waggle.executor.python.PythonProcess;
-import org.waggle.executor.python.WorkerMessages;
-import org.waggle.executor.python.WorkerProgram;
 
 /**
  * A reward function that receives text: the keyword arguments {@code prompts}, {@code completions}, {@code answer} and
@@ -45,8 +27,7 @@ public record PythonReward(
         @Doc("The Python interpreter; if empty, spark.pyspark.python, PYSPARK_PYTHON, the driver's Python or python3.")
         String executable,
 
-        @Default("20")
-        @Doc("Time limit of one call in seconds, including imports.")
+        @Default("20") @Doc("Time limit of one call in seconds, including imports.")
         int timeoutSeconds)
         implements FunctionReward {
     /** Validates the settings without reading the file. */

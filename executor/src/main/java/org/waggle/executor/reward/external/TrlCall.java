@@ -51,8 +51,8 @@ public record TrlCall(FunctionReward reward, WorkerProgram program, TrainerState
     }
 
     /**
-     * Returns how many groups to score at once: several for an async TRL function, else 1. This loads the code, so a load
-     * error stops the run even if failed rewards are dropped.
+     * Returns how many groups to score at once: several for an async TRL function, else 1. This loads the code, so a
+     * load error stops the run even if failed rewards are dropped.
      */
     @Override
     public int concurrentGroups() {
@@ -142,7 +142,8 @@ public record TrlCall(FunctionReward reward, WorkerProgram program, TrainerState
     private List<JsonNode> results(Group group, ObjectNode request) {
         TrlArguments arguments = new TrlArguments(group, reward.messages());
         arguments.addTo(request);
-        return results(arguments, isTrl() && isAsync() ? sendConcurrently("trl-async", request) : send(convention(), request));
+        return results(
+                arguments, isTrl() && isAsync() ? sendConcurrently("trl-async", request) : send(convention(), request));
     }
 
     private List<JsonNode> results(TrlArguments arguments, JsonNode response) {

@@ -1,21 +1,12 @@
 package org.waggle.executor.reward.external;
 
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
-import org.waggle.common.data.Group;
-import org.waggle.common.data.Scores;
-import org.waggle.common.failure.Check;
 import org.waggle.common.recipe.Components;
 import org.waggle.common.spi.Resource;
 import org.waggle.common.spi.Reward;
-import org.waggle.common.spi.StepContext;
 import org.waggle.executor.python.PythonCode;
-import org.waggle.executor.python.PythonComponent;
-import org.waggle.executor.python.WorkerProgram;
 
 /** A reward function as TRL's {@code GRPOTrainer} calls it, except that one call scores one group. */
 @Doc("A Python reward function written for TRL's GRPOTrainer. The run stores the code and sends it to the executors.")

@@ -189,9 +189,8 @@ class PythonRewardTest {
             assertThat(scores(reward, "a")).containsExactly(2);
             assertThatThrownBy(() -> scores(reward, "die"))
                     .isInstanceOf(RunException.class)
-                    .hasMessage(
-                            "Cannot call reward function counted of %s: its process ended with exit code 3"
-                                    .formatted(file));
+                    .hasMessage("Cannot call reward function counted of %s: its process ended with exit code 3"
+                            .formatted(file));
             assertThat(scores(reward, "a")).containsExactly(1);
             assertThatThrownBy(() -> scores(reward, "sleep"))
                     .isInstanceOf(RunException.class)
@@ -275,7 +274,8 @@ class PythonRewardTest {
     void aPythonThatIsNotThereIsNamed() {
         assertThatThrownBy(() -> scores(new PythonReward(file.toString(), "f", "no-such-python", 1), "x"))
                 .isInstanceOf(RunException.class)
-                .hasMessageStartingWith("Cannot start Python for reward function f of %s: Cannot run program".formatted(file))
+                .hasMessageStartingWith(
+                        "Cannot start Python for reward function f of %s: Cannot run program".formatted(file))
                 .hasMessageEndingWith("(see its key executable)");
     }
 
