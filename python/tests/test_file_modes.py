@@ -73,13 +73,24 @@ def test_a_run_and_its_saved_model_follow_the_umask(set_umask: Callable[[int], i
     assert (mode(code), deviations(code, 0o077)) == (0o700, {})
 
 
-def test_the_sessions_own_writes_keep_hadoops_umask(set_umask: Callable[[int], int], spark: SparkSession, tmp_path: Path) -> None:
+def test_sparks_writers_shut_out_whom_the_umask_does(
+    set_umask: Callable[[int], int], spark: SparkSession, tmp_path: Path
+) -> None:
+    def write(folder: Path) -> Path:
+        waggle.Grpo(BASE, "exact-match").save(folder / "trainer")
+        spark.range(1).write.parquet(str(folder / "own"))
+        return folder
+
+    for umask in [0o077, 0o027, 0o022]:
+        set_umask(umask)
+        assert deviations(write(tmp_path / oct(umask)), umask) == {}
+
     set_umask(0o077)
-    waggle.Grpo(BASE, "exact-match").save(tmp_path / "trainer")
-
-    spark.range(1).write.parquet(str(tmp_path / "own"))
-
-    assert deviations(tmp_path / "trainer", 0o077) == deviations(tmp_path / "own", 0o022) == {}
+    spark.conf.set("fs.permissions.umask-mode", "022")
+    try:
+        assert deviations(write(tmp_path / "stated"), 0o022) == {}
+    finally:
+        spark.conf.unset("fs.permissions.umask-mode")
 
 
 def test_a_saved_trainer_is_private_if_it_holds_code_or_a_secret(set_umask: Callable[[int], int], tmp_path: Path) -> None:

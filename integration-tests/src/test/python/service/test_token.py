@@ -110,6 +110,16 @@ def test_a_script_of_the_same_user_needs_no_setting(own, code):
     assert run(sys.executable, "-c", script, cwd=own.folder) == "42\n"
 
 
+@pytest.mark.parametrize(("umask", "modes"), [(0o077, {0o700, 0o600}), (0o022, {0o755, 0o644})])
+def test_a_table_that_a_client_writes_is_closed_to_those_whom_its_umask_shuts_out(own, tmp_path, umask, modes):
+    table = tmp_path / "table"
+    script = f"import os, waggle; os.umask({umask}); waggle.session(spark_remote={own.url!r}).range(2).write.parquet('{table}')"
+
+    run(sys.executable, "-c", script, cwd=own.folder)
+
+    assert {stat.S_IMODE(path.stat().st_mode) for path in [table, *table.iterdir()]} == modes
+
+
 def test_a_command_of_a_newer_client_needs_no_setting_and_sends_the_token_to_no_proxy(own, light_python):
     with socket.create_server(("127.0.0.1", 0)) as proxy:
         address = f"http://127.0.0.1:{proxy.getsockname()[1]}"

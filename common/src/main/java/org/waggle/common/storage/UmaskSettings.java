@@ -1,5 +1,6 @@
 package org.waggle.common.storage;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -28,9 +29,12 @@ public record UmaskSettings(Umask local, Umask remote) {
      * gives way on local disks to a user who has a umask other than 022. A server's client can only narrow them.
      */
     public static UmaskSettings of(Configuration hadoop) {
-        UmaskSettings own = ofDriver(hadoop);
-        Umask client = Umask.parse(hadoop.get(OF_CLIENT, "0"));
-        return new UmaskSettings(own.local.and(client), own.remote.and(client));
+        return ofDriver(hadoop).and(Umask.parse(hadoop.get(OF_CLIENT, "0")));
+    }
+
+    /** Returns the umasks that also withhold what another does. */
+    public UmaskSettings and(Umask other) {
+        return new UmaskSettings(local.and(other), remote.and(other));
     }
 
     private static UmaskSettings ofDriver(Configuration hadoop) {
@@ -49,6 +53,21 @@ public record UmaskSettings(Umask local, Umask remote) {
         Umask set = new Umask(FsPermission.getUMask(hadoop).toShort());
         boolean isOfCluster = sources.get(0).endsWith(".xml");
         return new UmaskSettings(isOfCluster && !user.equals(Umask.USUAL) ? user : set, set);
+    }
+
+    /**
+     * Returns the settings with which Spark's writers shut readers out of local files as these umasks do, and from
+     * which {@link #of} still gives these umasks. There are none if everybody may read.
+     */
+    public Map<String, String> forWriters() {
+        if (local.ofReaders().bits() == 0) {
+            return Map.of();
+        }
+        Map<String, String> settings = new HashMap<>(chosen());
+        settings.put(FsPermission.UMASK_LABEL, local.and(remote).toString());
+        // A cached file system keeps the umask that it was first opened with.
+        settings.put("fs.file.impl.disable.cache", "true");
+        return settings;
     }
 
     /** Returns the settings from which {@link #of} gives these umasks in any process. */

@@ -12,6 +12,9 @@ import org.apache.spark.SparkEnv;
 
 /** The last step before Waggle starts a Spark context, in every interface. */
 public final class PrivateApplication {
+    /** The setting that marks an application which Waggle has started. */
+    static final String MARK = "spark.waggle.startedByWaggle";
+
     private PrivateApplication() {}
 
     /**
@@ -21,7 +24,7 @@ public final class PrivateApplication {
      * @param settings must have a master; not modified
      */
     public static SparkConf prepare(SparkConf settings) {
-        SparkConf conf = settings.clone();
+        SparkConf conf = settings.clone().set(MARK, "true");
         boolean isLocal = conf.get("spark.master").startsWith("local");
         (isLocal ? LocalSecurity.defaults(conf) : ClusterSecurity.defaults(conf)).forEach(conf::setIfMissing);
         // A context that is still running keeps its secret and its address.

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.waggle.common.storage.Umask;
 import org.waggle.driver.spark.SparkSessions;
 
 class PrivateApplicationTest {
@@ -61,6 +62,19 @@ class PrivateApplicationTest {
         assertThat(conf.clone().getenv("SPARK_LOCAL_IP")).isEqualTo(ui);
         assertThat(conf.get("spark.driver.host", null)).isEqualTo(host);
         assertThat(conf.contains("spark.ui.filters")).isEqualTo(isGuarded);
+    }
+
+    @Test
+    @Tag("slow")
+    void theWritersOfAUsersOwnApplicationAreLeftAsTheyAre() throws IOException {
+        try (SparkSession spark = SparkSession.builder()
+                .master("local[1]")
+                .config("spark.ui.enabled", false)
+                .getOrCreate()) {
+            SessionWriters.follow(spark, Umask.PRIVATE);
+
+            assertThat(spark.conf().contains("fs.permissions.umask-mode")).isFalse();
+        }
     }
 
     @Test

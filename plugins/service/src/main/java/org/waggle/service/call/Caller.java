@@ -6,6 +6,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.common.storage.Umask;
 import org.waggle.common.storage.UmaskSettings;
 import org.waggle.driver.spark.HadoopSettings;
+import org.waggle.driver.spark.access.SessionWriters;
 import org.waggle.service.run.RunQueries;
 import org.waggle.service.run.RunService;
 
@@ -17,11 +18,13 @@ import org.waggle.service.run.RunService;
 record Caller(SparkSession spark, Handles handles, boolean isRemote) {
     /** Keeps what a server writes for this client from those whom its umask shuts out. A classic JVM has that umask. */
     void follow(Umask umask) {
-        if (isRemote && umask.ofReaders().bits() != 0) {
-            spark.conf().set(UmaskSettings.OF_CLIENT, umask.ofReaders().toString());
+        Umask client = isRemote ? umask.ofReaders() : new Umask(0);
+        if (client.bits() != 0) {
+            spark.conf().set(UmaskSettings.OF_CLIENT, client.toString());
         } else {
             spark.conf().unset(UmaskSettings.OF_CLIENT);
         }
+        SessionWriters.follow(spark, client);
     }
 
     Storage storage() {
