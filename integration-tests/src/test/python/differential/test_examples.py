@@ -130,6 +130,18 @@ def test_a_template_file_and_a_padding_token_replace_the_models(spark: SparkSess
     assert of_waggle(spark, plan, CHAT_PAIRS)[0] == of_trl("reward", plan.args, CHAT_PAIRS, tokenizer)
 
 
+def test_a_template_file_is_utf_8_with_or_without_a_mark(model: str, tmp_path: Path) -> None:
+    file = tmp_path / "own.jinja"
+    file.write_text("{{ bos_token }}\nGrüße", encoding="utf-8-sig")
+    plan = _plan("sft", model, chat_template_path=str(file))
+    _data.translate(plan)
+    assert plan.settings["models.policy.chat-template"] == "{{ bos_token }}\nGrüße"
+
+    file.write_text("{{ bos_token }}\nGrüße", encoding="latin-1")
+    _data.translate(plan)
+    assert plan.refusals[-1].endswith(f"save the template of {file} as UTF-8 (line 2 is not)")
+
+
 def test_another_tokenizer_brings_its_template_and_eos(model: str) -> None:
     plan = _plan("sft", model, chat_template_path=model)
     _data.translate(plan)

@@ -1,6 +1,5 @@
 package org.waggle.driver.dataset.imagefolder;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +18,7 @@ import org.waggle.driver.dataset.reader.FilePart;
 import org.waggle.driver.dataset.reader.FileRecords;
 import org.waggle.driver.dataset.reader.LineDecoder;
 import org.waggle.driver.dataset.reader.ParquetRecords;
+import org.waggle.driver.dataset.reader.ReadFailure;
 import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.executor.task.DataFormat;
 
@@ -91,16 +91,10 @@ record ImageMetadata(DataFile file, List<DataRecord> records, Schema schema, Str
                     records.add(record);
                 }
             } catch (IOException | ParquetRuntimeException e) {
-                throw RunException.input("Cannot read data %s: %s", Storage.shown(part.path()), reason(e));
+                throw ReadFailure.unreadable(part.path(), e);
             }
         }
         return records;
-    }
-
-    private static String reason(Exception e) {
-        return e instanceof JsonProcessingException json
-                ? LineDecoder.errorMessage(json)
-                : String.valueOf(e.getMessage());
     }
 
     private static DataRecord.Reader open(Storage storage, FilePart part) throws IOException {

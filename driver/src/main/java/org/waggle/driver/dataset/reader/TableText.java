@@ -22,20 +22,16 @@ public record TableText(Storage storage, List<Path> files) {
      * @param usual the separator that the files' names imply, which wins if the header has it
      */
     public Map<String, String> csvOptions(String usual) {
-        return Storage.reading(files.get(0), () -> {
-            try (DataText text = DataText.open(new PackedFile(storage, files.get(0)))) {
-                // The limit applies to a cell, which Spark checks.
-                files.forEach(file -> check(file, text.charset(), Set.of(DataRecord.OVERSIZED)));
-                String found = CsvDialect.of(text.head(), Set.of()).separator();
-                boolean isUsual =
-                        found.equals("\0") || text.head().lines().limit(1).anyMatch(line -> line.contains(usual));
-                return Map.of(
-                        "sep",
-                        isUsual ? usual : found,
-                        "encoding",
-                        text.charset().name());
-            }
-        });
+        try (DataText text = DataText.open(new PackedFile(storage, files.get(0)))) {
+            // The limit applies to a cell, which Spark checks.
+            files.forEach(file -> check(file, text.charset(), Set.of(DataRecord.OVERSIZED)));
+            String found = CsvDialect.of(text.head(), Set.of()).separator();
+            boolean isUsual = found.equals("\0") || text.head().lines().limit(1).anyMatch(line -> line.contains(usual));
+            return Map.of(
+                    "sep", isUsual ? usual : found, "encoding", text.charset().name());
+        } catch (IOException e) {
+            throw ReadFailure.unreadable(files.get(0), e);
+        }
     }
 
     /** Checks that the files are UTF-8, with lines within the {@link SizeLimit}. */

@@ -137,6 +137,22 @@ class ImageLookTest {
     }
 
     @Test
+    void aParquetColumnOfImageBytesIsNotReadForNames() throws IOException {
+        MessageType type = MessageTypeParser.parseMessageType(
+                "message row { optional group image { optional binary bytes; } optional binary prompt (STRING); }");
+        try (ParquetWriter<Group> writer = ExampleParquetWriter.builder(
+                        new LocalOutputFile(folder.resolve("a.parquet")))
+                .withType(type)
+                .build()) {
+            Group row = new SimpleGroup(type).append("prompt", "a cat");
+            row.addGroup("image").append("bytes", "gone.png");
+            writer.write(row);
+        }
+
+        assertThat(look().columns(DataFormat.PARQUET)).isEqualTo(Map.of("prompt", "prompt", "completion", "image"));
+    }
+
+    @Test
     void classNamesInAParquetFooterArePrompts() throws IOException {
         parquet("int64 breed", "AAAA", "\"breed\": {\"names\": [\"cat\", \"dog\"], \"_type\": \"ClassLabel\"}");
 
