@@ -31,9 +31,9 @@ public record StoredRun(Storage storage, RunFolder folder) {
         return new RecipeReader(components).read(source(), folder.readRecipe(storage), overrides);
     }
 
-    /** Returns the text of the recipe in today's format. */
+    /** Returns the text of the recipe in today's format, without its secrets if this user may not read them. */
     public String text(ComponentRegistry components) {
-        return new RecipeMigration(new RecipeSchema(components)).text(source(), folder.readRecipe(storage));
+        return new RecipeMigration(new RecipeSchema(components)).text(source(), folder.readPublicRecipe(storage));
     }
 
     /** Returns whether a text is a copy of the run's recipe, from before or after its migration. */

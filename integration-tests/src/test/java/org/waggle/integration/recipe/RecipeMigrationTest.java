@@ -110,6 +110,15 @@ class RecipeMigrationTest {
     }
 
     @Test
+    void aCopyOfAStoredRecipeLosesItsRetiredKeysAndGetsTodaysDefaults() {
+        RecipeReader ofUsers = new RecipeReader(ShippedRecipe.REGISTRY, new ShippedRecipe("arithmetic-grpo.yaml"));
+        String recipe = "models: SmolLM2-135M-Instruct\ntask: sums.jsonl\nrewards: math\n";
+
+        assertThat(ofUsers.read("my.yaml", recipe + "engine: {decoding-weights: auto}\nformat: 0", List.of()))
+                .isEqualTo(ofUsers.read("my.yaml", recipe, List.of()));
+    }
+
+    @Test
     void aRewardOpensWithTheFormerDefaultsOfLimitsThatItNeverUsed() {
         String stored = released.replace(
                 "correct: math\n",

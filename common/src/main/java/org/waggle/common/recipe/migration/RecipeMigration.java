@@ -23,10 +23,8 @@ import org.waggle.common.storage.JarText;
 /**
  * Brings a stored recipe to today's form, by the tables of {@code migration.yaml}. An absent key gets its old value, or
  * else its default. Components that the schema lacks stay as they are, and so does whatever is invalid.
- *
- * @param notes receives a sentence for each behavior that the run cannot keep
  */
-public record RecipeMigration(RecipeSchema schema, Consumer<String> notes) {
+public final class RecipeMigration {
     private static final String TYPE = "type";
     private static final String FILE = "migration.yaml";
     private static final YamlNode TABLES =
@@ -36,14 +34,34 @@ public record RecipeMigration(RecipeSchema schema, Consumer<String> notes) {
     private static final List<YamlNode> CHANGES =
             ((YamlNode.Items) YamlPath.child(TABLES, "changes").orElseThrow()).items();
 
+    private final RecipeSchema schema;
+    private final Consumer<String> notes;
+    private final boolean fills;
+
     /** Creates a migration for readers, which leave it to the resume to say what has changed. */
     public RecipeMigration(RecipeSchema schema) {
         this(schema, note -> {});
     }
 
-    /** Returns whether a recipe states a format, as only a stored one or a copy of it does. */
-    public static boolean isStored(YamlNode root) {
-        return YamlPath.child(root, RecipeWriter.FORMAT_KEY).isPresent();
+    /** Creates a migration that gives {@code notes} a sentence for each behavior that the run cannot keep. */
+    public RecipeMigration(RecipeSchema schema, Consumer<String> notes) {
+        this(schema, notes, true);
+    }
+
+    private RecipeMigration(RecipeSchema schema, Consumer<String> notes, boolean fills) {
+        this.schema = schema;
+        this.notes = notes;
+        this.fills = fills;
+    }
+
+    /**
+     * Removes the format and the retired keys from a user's recipe that began as a copy of a stored one. It gets no old
+     * values, since what its user has added or deleted must have today's defaults.
+     */
+    public static void ofCopy(RecipeSchema schema, String source, YamlNode root) {
+        if (YamlPath.child(root, RecipeWriter.FORMAT_KEY).isPresent()) {
+            new RecipeMigration(schema, note -> {}, false).recipe(source, root);
+        }
     }
 
     /**
@@ -53,7 +71,7 @@ public record RecipeMigration(RecipeSchema schema, Consumer<String> notes) {
      */
     public YamlNode recipe(String source, YamlNode root) {
         int format = 0;
-        if (root instanceof YamlNode.Mapping keys && isStored(root)) {
+        if (root instanceof YamlNode.Mapping keys && keys.values().containsKey(RecipeWriter.FORMAT_KEY)) {
             format = (Integer) ScalarReader.read(
                     int.class, keys.values().remove(RecipeWriter.FORMAT_KEY), RecipeWriter.FORMAT_KEY);
         }
@@ -104,6 +122,7 @@ public record RecipeMigration(RecipeSchema schema, Consumer<String> notes) {
             YamlPath.child(keys, key.name())
                     .or(() -> YamlPath.child(OLD_VALUES, name + "." + key.name())
                             .or(key::defaultValue)
+                            .filter(any -> fills)
                             .map(value -> copyInto(keys, value)))
                     .map(value -> part(key.component().getGenericType(), value, format))
                     .ifPresent(value -> keys.values().put(key.name(), value));

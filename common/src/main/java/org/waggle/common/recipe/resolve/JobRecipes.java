@@ -47,9 +47,7 @@ public final class JobRecipes {
      */
     public JobRecipe read(String source, String yamlText, List<String> overrides) {
         YamlNode.Mapping root = (YamlNode.Mapping) RecipeReader.parsed(source, yamlText);
-        if (RecipeMigration.isStored(root)) {
-            new RecipeMigration(schema).recipe(source, root);
-        }
+        RecipeMigration.ofCopy(schema, source, root);
         root.values().putIfAbsent("name", new YamlNode.Scalar(ShortForms.nameOf(source), true, root.place()));
         overrides.forEach(override -> SetOption.parse(override).applyTo(root, true));
         return read(new DefaultKeys(schema).filled(JobRecipe.class, root, ""));

@@ -134,7 +134,7 @@ public final class RecipeReader {
      */
     public RawRecipe readRaw(String source, String yamlText, List<String> overrides) {
         boolean isNamed = YamlPath.child(parsed(source, yamlText), NAME).isPresent()
-                || overrides.stream().anyMatch(RecipeReader::isName);
+                || overrides.stream().anyMatch(override -> override.startsWith(NAME + "="));
         YamlNode root = overridden(source, yamlText, overrides);
         // Default evaluators get this length later, so the tree may not show it.
         String length = completionLength(overrides)
@@ -181,26 +181,17 @@ public final class RecipeReader {
         return path.matches("(((phases|nodes)\\.[^.]+\\.)?rewards|environment)(\\..*)?");
     }
 
-    /** Returns whether a dotted path is that of a key which sends a tracker samples or the model. */
-    public static boolean isTrackerRequest(String path) {
-        return path.matches("trackers\\.(.+\\.)?(samples|model)");
-    }
-
     private static boolean isFree(String override) {
         String path = String.join(".", SetOption.parse(override).path().steps());
         return AttemptKeys.contains(path)
                 || isCorrection(override)
-                || isTrackerRequest(path)
+                || path.matches("trackers\\.(.+\\.)?(samples|model)")
                 || path.matches("phases\\.[^.]+\\.(steps|passes|evaluate-every)|@steps|@num-train-epochs"
                         + "|@strict|@allow-warnings");
     }
 
     private static Optional<YamlNode> completionLength(List<String> overrides) {
         return new SettingOverrides(overrides).of(Setting.MAX_TOKENS).map(SetOption::value);
-    }
-
-    private static boolean isName(String override) {
-        return override.startsWith(NAME + "=");
     }
 
     private YamlNode overridden(String source, String yamlText, List<String> overrides) {
@@ -215,11 +206,11 @@ public final class RecipeReader {
                     source);
         }
         boolean isShort = defaults != null;
-        if (!isShort || RecipeMigration.isStored(root)) {
-            new RecipeMigration(schema).recipe(source, root);
-        }
         if (isShort) {
+            RecipeMigration.ofCopy(schema, source, root);
             ShortForms.expand(source, root, schema);
+        } else {
+            new RecipeMigration(schema).recipe(source, root);
         }
         SettingOverrides settings = new SettingOverrides(overrides);
         for (SetOption option : settings.others()) {

@@ -47,7 +47,7 @@ public record RecipeText(String name, String text) {
                 .at(storage.qualified("file:" + Path.of(source).toAbsolutePath()), storage);
     }
 
-    /** A run's own recipe may start another run, and is then read as a stored one. */
+    /** A run's own recipe may start another run, and its retired keys are then dropped. */
     private RecipeText at(org.apache.hadoop.fs.Path file, Storage storage) {
         RunFolder run = new RunFolder(file.getParent());
         return file.equals(run.recipe()) && storage.exists(run.placement())

@@ -9,6 +9,7 @@ import org.apache.hadoop.fs.Path;
 import org.waggle.common.checkpoint.CheckpointStore;
 import org.waggle.common.checkpoint.Manifest;
 import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.checkpoint.StoredRun;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.recipe.yaml.RecipeKeys;
@@ -24,6 +25,7 @@ import org.waggle.driver.report.ReportPage;
 import org.waggle.driver.report.RunComparison;
 import org.waggle.driver.report.SampleGroup;
 import org.waggle.driver.report.Trials;
+import org.waggle.driver.train.phase.PhasePlugin;
 import org.waggle.driver.train.store.RolloutTable;
 
 /** Builds a run's report from the files in its folder. */
@@ -78,7 +80,7 @@ public final class Reports {
                     .map(run -> new RunFolder(storage.qualified(run.folder())))
                     .orElseThrow(() -> RunException.input("Unknown run: %s (waggle runs lists the ids)", id));
             Map<String, String> keys = storage.exists(folder.recipe())
-                    ? RecipeKeys.of(folder.recipe().toString(), folder.readPublicRecipe(storage))
+                    ? RecipeKeys.of(folder.recipe().toString(), new StoredRun(storage, folder).text(PhasePlugin.components()))
                     : Map.of();
             chosen.add(new RunComparison.Run(id, keys, withInitial(storage, folder, lines(storage, folder))));
         }
