@@ -73,7 +73,10 @@ public record StoredRun(Storage storage, RunFolder folder) {
         folder.writeRecipe(storage, current);
     }
 
-    /** Returns whether the run can end a part after a step. Earlier releases had fewer parts, and so no checkpoint there. */
+    /**
+     * Returns whether the run can end a part after a step. Earlier releases had fewer parts, and so no checkpoint
+     * there.
+     */
     public boolean canEndPartAt(int step) {
         return step >= checkpoints().latest().map(Manifest::step).orElse(0)
                 || storage.exists(checkpoints().folder(step));

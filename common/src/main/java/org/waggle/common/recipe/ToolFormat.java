@@ -10,7 +10,7 @@ public enum ToolFormat {
     LLAMA3_JSON,
     /**
      * Like {@link #TEMPLATE}, but episodes use {@link #HERMES} unless the template writes calls as Hermes' or Llama's
-     * JSON. 
+     * JSON.
      */
     TEMPLATE_JSON
 }

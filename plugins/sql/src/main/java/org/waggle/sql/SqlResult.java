@@ -43,8 +43,7 @@ public record SqlResult(
 
         @Default("{}") @Doc(DatabaseKeys.LIMITS) SqlLimits limits,
 
-        @Default("zero") @Doc(UnfinishedReasoning.DOC)
-        UnfinishedReasoning unfinishedReasoning)
+        @Default("zero") @Doc(UnfinishedReasoning.DOC) UnfinishedReasoning unfinishedReasoning)
         implements Verifier, TableReader {
     public SqlResult {
         tables = List.copyOf(tables);

@@ -54,8 +54,8 @@ public enum StoredJson {
         ArrayNode warnings = manifest.putArray("warnings");
         for (JsonNode line : lines) {
             if (line.asText().startsWith(prefix)) {
-                warnings.add(Json.tree(
-                        DataWarning.EARLIER_DATA_HINT.of(line.asText().substring(prefix.length()))));
+                warnings.add(
+                        Json.tree(DataWarning.EARLIER_DATA_HINT.of(line.asText().substring(prefix.length()))));
             } else {
                 summary.add(line);
             }

@@ -70,7 +70,8 @@ public record SetOption(String said, YamlPath path, YamlNode value) {
                 grow(mapping, i);
             } else if (isShort && parent instanceof YamlNode.Items list) {
                 YamlPath.position(list, path.steps().get(i))
-                        .ifPresent(at -> list.items().set(at, withKeys(list.items().get(at))));
+                        .ifPresent(
+                                at -> list.items().set(at, withKeys(list.items().get(at))));
             }
             parent = existing(parent, path.steps().get(i));
         }

@@ -65,17 +65,6 @@ class RecipeWriterTest {
               held-out:
                 type: pass-at-k
                 problems: 256
-                ks:
-                  - 1
-                  - 4
-                sampling:
-                  temperature: 1
-                  top-k: 0
-                  top-p: 1
-                  min-p: 0
-                  min-tokens: 0
-                  max-tokens: 8
-                  stop: []
             """).contains("\n      epsilon: 1e-8\n");
     }
 

@@ -167,7 +167,9 @@ final class TrainingLauncher implements Launcher<Recipe> {
             RecipeText own = run.hasRecipe(components, text.name(), text.text()) ? stored : text;
             // An unchanged recipe resumes even if its model or its data are gone, and so does the run's own.
             String now = raw(own, parts.asGiven(recipes.overrides(), storage)).text();
-            if (Stream.concat(run.given().stream(), Stream.of(raw(stored, List.of()).text()))
+            if (Stream.concat(
+                            run.given().stream(),
+                            Stream.of(raw(stored, List.of()).text()))
                     .anyMatch(then -> AttemptKeys.equalOtherwise(then, now))) {
                 return run.recipe(components, AttemptKeys.overrides(given));
             }

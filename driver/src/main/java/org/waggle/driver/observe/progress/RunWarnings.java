@@ -42,7 +42,7 @@ public final class RunWarnings {
     }
 
     /**
-     * Reads a run's warnings. 
+     * Reads a run's warnings.
      *
      * @throws RunException if the file is damaged
      */

@@ -118,7 +118,9 @@ public record RunCatalog(Storage storage, Path root) {
             return status;
         }
         boolean isComplete = attempt.isEmpty()
-                && new StoredRun(storage, run).hasFinishedUnrecorded(status.progress().step() >= status.progress().steps());
+                && new StoredRun(storage, run)
+                        .hasFinishedUnrecorded(
+                                status.progress().step() >= status.progress().steps());
         return status.in(isComplete ? RunState.FINISHED : RunState.STOPPED, "");
     }
 

@@ -1,7 +1,6 @@
 package org.waggle.driver.observe.status;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;

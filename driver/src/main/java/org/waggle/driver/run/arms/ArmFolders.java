@@ -87,8 +87,8 @@ record ArmFolders(
                         && InertKeys.equalOtherwise(
                                 new StoredRun(storage, run).recipe(PhasePlugin.components(), List.of()), recipe))
                 .findFirst()
-                .orElseGet(() ->
-                        folders.apply(SHARED + DigestUtils.sha256Hex(writer.write(recipe)).substring(0, 12)));
+                .orElseGet(() -> folders.apply(
+                        SHARED + DigestUtils.sha256Hex(writer.write(recipe)).substring(0, 12)));
     }
 
     /** Copies a run's output, but only the checkpoints needed to continue from it. */

@@ -80,7 +80,8 @@ public final class Reports {
                     .map(run -> new RunFolder(storage.qualified(run.folder())))
                     .orElseThrow(() -> RunException.input("Unknown run: %s (waggle runs lists the ids)", id));
             Map<String, String> keys = storage.exists(folder.recipe())
-                    ? RecipeKeys.of(folder.recipe().toString(), new StoredRun(storage, folder).text(PhasePlugin.components()))
+                    ? RecipeKeys.of(
+                            folder.recipe().toString(), new StoredRun(storage, folder).text(PhasePlugin.components()))
                     : Map.of();
             chosen.add(new RunComparison.Run(id, keys, withInitial(storage, folder, lines(storage, folder))));
         }

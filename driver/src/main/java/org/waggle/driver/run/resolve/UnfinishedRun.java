@@ -8,11 +8,9 @@ import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.ModelWarning;
 import org.waggle.common.warning.Warning;
-import org.waggle.driver.observe.status.LatestAttempt;
 import org.waggle.driver.observe.status.RunCatalog;
 import org.waggle.driver.observe.status.RunState;
 import org.waggle.driver.observe.status.RunStatus;
-import org.waggle.driver.train.plan.Lengths;
 import org.waggle.executor.model.RunFolders;
 
 /** Warns when a model is named by a run that has no final model yet. */
@@ -37,7 +35,7 @@ final class UnfinishedRun {
         int steps = status.progress().steps();
         boolean hasLastStep =
                 store.latest().filter(latest -> latest.step() == steps).isPresent();
-        if (status.state() == RunState.FINISHED || hasLastStep ) {
+        if (status.state() == RunState.FINISHED || hasLastStep) {
             return Optional.empty();
         }
         int step = CheckpointStore.stepOf(new Path(model).getParent()).orElseThrow();
