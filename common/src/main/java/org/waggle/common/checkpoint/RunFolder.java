@@ -116,13 +116,13 @@ public record RunFolder(Path root, Path owner) {
         return new Path(root, "recipe.yaml");
     }
 
-    /** Reads the text of {@link #recipe()}, which then states its format. A later format is refused. */
+    /** Reads the text of {@link #recipe()}, and refuses a later format. */
     public String readRecipe(Storage storage) {
         return readRecipe(storage, recipe());
     }
 
     private static String readRecipe(Storage storage, Path file) {
-        return StoredFormat.stated(Storage.shown(file), new String(storage.read(file), StandardCharsets.UTF_8));
+        return StoredFormat.checked(Storage.shown(file), new String(storage.read(file), StandardCharsets.UTF_8));
     }
 
     /** Writes {@link #recipe()}. One that holds a secret is private, and other users get a redacted copy. */

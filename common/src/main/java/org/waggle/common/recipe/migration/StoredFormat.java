@@ -15,33 +15,35 @@ public final class StoredFormat {
     private StoredFormat() {}
 
     /**
-     * Returns the text of a stored recipe with its format stated, by which every reader of recipes knows to migrate it.
+     * Returns the text of a stored recipe.
      *
      * @param source name of the file, for messages
      * @throws RunException if a later release wrote it
      */
-    public static String stated(String source, String yaml) {
-        OptionalInt format = of(yaml);
-        format.ifPresent(number -> requireKnown(source, number));
-        // At the end, so that messages give the lines of the file.
-        return format.isPresent()
-                ? yaml
-                : "%s%s%s: 0\n".formatted(yaml, yaml.endsWith("\n") ? "" : "\n", RecipeWriter.FORMAT_KEY);
-    }
-
-    /** Returns a record as a JSON object that states today's format, for a file that exists before its run does. */
-    public static JsonNode stated(Record fields) {
-        return ((ObjectNode) Json.tree(fields)).put(RecipeWriter.FORMAT_KEY, RecipeWriter.FORMAT);
+    public static String checked(String source, String yaml) {
+        requireKnown(source, of(yaml).orElse(0));
+        return yaml;
     }
 
     /**
-     * Removes the format from such an object, and returns the object.
+     * Removes the format from a JSON object that {@link #stated(Record)} made, and returns it.
      *
      * @throws RunException if a later release wrote it
      */
     public static JsonNode checked(String source, JsonNode stored) {
         requireKnown(source, stored.path(RecipeWriter.FORMAT_KEY).asInt());
         return stored instanceof ObjectNode fields ? fields.without(RecipeWriter.FORMAT_KEY) : stored;
+    }
+
+    /** Makes a stored recipe state its format, by which a reader of users' recipes knows to drop its retired keys. */
+    public static String stated(String yaml) {
+        // At the end, so that messages give the lines of the file.
+        return of(yaml).isPresent() ? yaml : yaml + "\n" + RecipeWriter.FORMAT_KEY + ": 0\n";
+    }
+
+    /** Returns a record as a JSON object that states today's format, for a file that exists before its run does. */
+    public static JsonNode stated(Record fields) {
+        return ((ObjectNode) Json.tree(fields)).put(RecipeWriter.FORMAT_KEY, RecipeWriter.FORMAT);
     }
 
     /** Returns whether a stored recipe has today's format. */

@@ -7,6 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.migration.StoredFormat;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.storage.TextFiles;
 
@@ -51,7 +52,7 @@ public record RecipeText(String name, String text) {
     private RecipeText at(org.apache.hadoop.fs.Path file, Storage storage) {
         RunFolder run = new RunFolder(file.getParent());
         return file.equals(run.recipe()) && storage.exists(run.placement())
-                ? new RecipeText(name, run.readRecipe(storage))
+                ? new RecipeText(name, StoredFormat.stated(text))
                 : this;
     }
 
