@@ -42,8 +42,7 @@ public record Mcp(
         @Doc("Timeout of the start and of each call in seconds, instead of engine.component-timeout-seconds.")
         int timeoutSeconds,
 
-        @Default("outages") @Doc(ServerFailures.DOC)
-        ServerFailures serverFailures)
+        @Default("outages") @Doc(ServerFailures.DOC) ServerFailures serverFailures)
         implements Environment {
     /** Requires exactly one of a command and a URL. */
     public Mcp {

@@ -55,8 +55,7 @@ public record OpenEnv(
         @Doc("Whether the policy is offered the tools of an MCP environment. It is not if action-field is set.")
         boolean offerTools,
 
-        @Default("outages") @Doc(ServerFailures.DOC)
-        ServerFailures serverFailures)
+        @Default("outages") @Doc(ServerFailures.DOC) ServerFailures serverFailures)
         implements Environment {
     /** Exclusive upper bound of the seeds sent to the server, low enough for any random number generator. */
     private static final long SEEDS = 1L << 31;

@@ -13,8 +13,7 @@ import org.waggle.common.spi.TrackingSession;
 @Doc("Writes TensorBoard event files into the run folder: all metrics and the recipe.")
 public record TensorBoard(
         @Default("false") @Doc("Whether to log some prompts, completions, answers and rewards.")
-        boolean samples)
-        implements Tracker {
+        boolean samples) implements Tracker {
     @Override
     public boolean wantsSamples() {
         return samples;
