@@ -181,13 +181,13 @@ def test_the_run_of_a_script_captures_its_own_output_but_not_waggles(tmp_path):
     # W&B hooks the streams that it finds on import, which pytest has replaced since.
     script = """if True:
         import wandb
-        from waggle._warnings import Kind, hint, warn
+        from waggle._warnings import RunWarning, hint, warn
         from waggle.watching import Terminal
 
         with wandb.init():
             Terminal().show("Patient 1\\n")
-            hint(Kind.SECOND_BOS.of("Patient 2"))
-            warn(Kind.SECOND_BOS.of("Patient 3"))
+            hint(RunWarning("second-bos", "Patient 2"))
+            warn(RunWarning("second-bos", "Patient 3"))
             print("of the script")
     """
 

@@ -11,7 +11,6 @@ import waggle
 from pyspark.ml import Pipeline, PipelineModel
 from waggle._messages import Interface
 from waggle._training import COMMON
-from waggle._warnings import Kind
 from waggle.trl import GRPOConfig, GRPOTrainer, KTOConfig, KTOTrainer, SFTConfig, SFTTrainer, TrainerCallback
 
 ROOT = Path(__file__).parents[2]
@@ -44,11 +43,12 @@ def test_a_warning_is_a_named_user_warning_at_the_scripts_line():
 
 
 @pytest.mark.slice
-def test_python_and_the_jvm_agree_on_the_names(spark):
-    package = spark._jvm.org.waggle.common.warning
-    listed = {kind.id() for topic in (package.ScriptWarning, package.ResumeWarning) for kind in topic.values()}
+def test_the_catalog_has_every_warning_that_python_raises(spark):
+    sources = "".join(path.read_text() for path in Path(waggle.__file__).parent.rglob("*.py"))
+    raised = set(re.findall(r'RunWarning\(\s*"([^"]+)"', sources))
 
-    assert {kind.of("").name for kind in Kind} == listed - {"saved-code-not-loaded", "model-backup-failed"}
+    assert "setting-without-effect" in raised
+    assert raised <= set(spark._jvm.org.waggle.common.warning.WarningKind.names())
 
 
 def test_training_on_a_failed_run_warns_unless_its_checkpoint_is_named(spark, tmp_path):

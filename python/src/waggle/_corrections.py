@@ -17,7 +17,7 @@ from waggle._keys import Spelling
 from waggle._overrides import override
 from waggle._params import ArgumentError, PathLike, absolute, plain
 from waggle._transport import call
-from waggle._warnings import Kind, warn
+from waggle._warnings import RunWarning, warn
 
 Function = Callable[..., Any]
 
@@ -120,7 +120,11 @@ class Corrections:
         self.adopted.add(name)
         # A bundle appends underscores to a name that is taken.
         if name.rstrip("_") != before.rstrip("_"):
-            warn(Kind.CHANGED_CODE_USED.of(f"{name} replaces {before} in {self.folder}. Resuming continues with the new code"))
+            warn(
+                RunWarning(
+                    "changed-code-used", f"{name} replaces {before} in {self.folder}. Resuming continues with the new code"
+                )
+            )
 
     def _look_up(self, uses: list[_Use]) -> None:
         stored = [one for recorded in {use.file: use.stored for use in uses}.values() for one in recorded]

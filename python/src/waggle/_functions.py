@@ -37,7 +37,7 @@ from pyspark import cloudpickle as _cloudpickle
 from waggle import _broadcasts
 from waggle._fingerprints import Fingerprint, fingerprint, is_installed
 from waggle._jvm import classic_context
-from waggle._warnings import Kind, RunWarning, warn
+from waggle._warnings import RunWarning, warn
 
 cloudpickle: Any = _cloudpickle  # It has no type annotations.
 
@@ -268,10 +268,11 @@ class _Pickler(cloudpickle.CloudPickler):  # type: ignore[misc]
                 state["_cloudpickle_submodules"] += _submodules(value)
         if omitted:
             self.warnings.append(
-                Kind.GLOBALS_NOT_SENT.of(
+                RunWarning(
+                    "globals-not-sent",
                     f"Code that {function.__name__} evaluates cannot use the global variables {', '.join(omitted)}: they exceed "
                     "1 MB, cannot be pickled, are a library's objects, or are named like secrets. If it needs one, name it in"
-                    " the function"
+                    " the function",
                 )
             )
 

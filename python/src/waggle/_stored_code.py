@@ -14,7 +14,7 @@ from waggle._fingerprints import OWN, Fingerprint, fingerprint, look_up
 from waggle._functions import fingerprints, is_stored
 from waggle._transfer import read
 from waggle._transport import call
-from waggle._warnings import Kind, warn
+from waggle._warnings import RunWarning, warn
 
 # For a function's part and a hash that a training in this process left it with, the hashes that it had before.
 _EARLIER: dict[tuple[str, str, str], set[str]] = {}
@@ -97,12 +97,14 @@ def warn_of_changes(
             is_in_script = any(one["channel"] for one in namesakes)
             is_used = is_in_script if adopted is None else function["name"] in adopted
             if is_used and is_in_script:
-                warn(Kind.CHANGED_CODE_USED.of(f"{changed}. It runs in the script, so resuming continues with the new code"))
+                warn(
+                    RunWarning("changed-code-used", f"{changed}. It runs in the script, so resuming continues with the new code")
+                )
             elif is_used:
-                warn(Kind.CHANGED_CODE_USED.of(f"{changed}. Resuming continues with the new code"))
+                warn(RunWarning("changed-code-used", f"{changed}. Resuming continues with the new code"))
             else:
                 ignored = f"{changed}. Resuming continues with the stored code (to use the new code, {remedy})"
-                warn(Kind.CHANGED_CODE_IGNORED.of(ignored))
+                warn(RunWarning("changed-code-ignored", ignored))
 
 
 def differ(earlier: list[Stored], members: Iterable[Any]) -> bool:

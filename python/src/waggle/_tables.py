@@ -17,7 +17,7 @@ from waggle._remote_tables import remote_frame
 from waggle._session import session
 from waggle._transport import call
 from waggle._values import fit_doubles, json_text, needs_json, require_size
-from waggle._warnings import Kind, warn
+from waggle._warnings import RunWarning, warn
 from waggle.errors import Error
 
 # The field metadata that the JVM's JsonColumns reads.
@@ -168,9 +168,10 @@ def _transformed_rows(dataset: Any) -> list[Any]:
     again = list(map(encoded, itertools.islice(dataset, _COMPARED_ROWS)))
     if repr(plain(again)) != repr(plain(rows[:_COMPARED_ROWS])):  # NaN equals itself only as text.
         warn(
-            Kind.RANDOM_TRANSFORM.of(
+            RunWarning(
+                "random-transform",
                 "The dataset's transform is random, but Waggle reads the rows once, so all epochs see the same ones "
-                "(for new ones, train one epoch on dataset.repeat(epochs).with_transform(...))"
+                "(for new ones, train one epoch on dataset.repeat(epochs).with_transform(...))",
             )
         )
     return rows

@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
 from waggle._params import ArgumentError
-from waggle._warnings import Kind, warn
+from waggle._warnings import RunWarning, warn
 
 _POINTERS = {
     "args|config": "use the trainers of waggle.trl, or pass the config's fields as keywords",
@@ -58,7 +58,7 @@ _ALWAYS_OFF = ("fp16", "packing", "push_to_hub", "remove_unused_columns", "use_l
 def effective(keys: Mapping[str, Any]) -> dict[str, Any]:
     """Leaves out TRL's keywords whose values change nothing."""
     if "logging_steps" in keys:
-        warn(Kind.SETTING_WITHOUT_EFFECT.of("logging_steps has no effect: every step is logged"))
+        warn(RunWarning("setting-without-effect", "logging_steps has no effect: every step is logged"))
     return {key: value for key, value in keys.items() if key != "logging_steps" and not (key in _ALWAYS_OFF and value is False)}
 
 
@@ -133,5 +133,5 @@ def quantization(value: Any) -> str:
             " folder that save_pretrained writes)"
         )
     if quantization_keys(value).get("bnb_4bit_use_double_quant"):
-        warn(Kind.SETTING_WITHOUT_EFFECT.of("bnb_4bit_use_double_quant has no effect: Waggle keeps the scales in float32"))
+        warn(RunWarning("setting-without-effect", "bnb_4bit_use_double_quant has no effect: Waggle keeps the scales in float32"))
     return name

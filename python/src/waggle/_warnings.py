@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import enum
 import sys
 import warnings
 from collections.abc import Callable, Iterable, Iterator
@@ -22,7 +21,7 @@ class RunWarning(UserWarning):
     """A warning, as Python raises it and as a run stores it.
 
     Attributes:
-        name: The stable name, which strict mode's exceptions and the troubleshooting page use.
+        name: The stable name of its cause, as the JVM's WarningKind and the troubleshooting page list it.
         message: What happened, and what to do.
         step: The step that it is about, or 0 if it is about the run as a whole.
     """
@@ -44,47 +43,6 @@ class RunWarning(UserWarning):
 def from_json(stored: Iterable[dict[str, Any]]) -> list[RunWarning]:
     """Converts the JVM's records of the same name."""
     return [RunWarning(one["name"], one["message"], one["step"]) for one in stored]
-
-
-class Kind(enum.Enum):
-    """The causes that Python detects. The JVM's ScriptWarning and ResumeWarning list and explain them."""
-
-    SETTING_WITHOUT_EFFECT = enum.auto()
-    DROPOUT_NOT_APPLIED = enum.auto()
-    ROUTER_LOSS_NOT_APPLIED = enum.auto()
-    SCORE_HEAD_TRAINED = enum.auto()
-    VISION_TOWER_FROZEN = enum.auto()
-    IMAGE_TOKENS_NOT_TRAINED = enum.auto()
-    UNSLOTH_DEFAULTS_DIFFER = enum.auto()
-    DEVICES_INFERRED = enum.auto()
-    OPTIMIZER_RESET = enum.auto()
-    RANDOM_TRANSFORM = enum.auto()
-    FORMATTING_FUNC_UNUSED = enum.auto()
-    LEFT_PADDING_ATTENDED = enum.auto()
-    PADDING_TRAINED = enum.auto()
-    RESPONSE_TEMPLATE_NOT_FOUND = enum.auto()
-    TEMPLATE_TOKENS_NOT_ADDED = enum.auto()
-    SECOND_BOS = enum.auto()
-    GLOBALS_NOT_SENT = enum.auto()
-    CALLBACK_EVENT_NOT_DELIVERED = enum.auto()
-    CALLBACK_HOLDS_MODEL = enum.auto()
-    CALLBACK_STATE_UNUSED = enum.auto()
-    TRACKER_SKIPPED = enum.auto()
-    CHANGED_DATA_IGNORED = enum.auto()
-    CHANGED_CODE_IGNORED = enum.auto()
-    CHANGED_CODE_USED = enum.auto()
-    CHANGED_MODEL_IGNORED = enum.auto()
-    RESUMED_WITHOUT_COMPARISON = enum.auto()
-    SAVING_WILL_FAIL = enum.auto()
-    TRAINING_UNFINISHED = enum.auto()
-    CHECKPOINT_NOT_REPLACED = enum.auto()
-    CHECKPOINT_UPLOAD_FAILED = enum.auto()
-    ADAPTER_NEEDS_CHANGED_BASE = enum.auto()
-    EARLIER_WEIGHTS_MOVED = enum.auto()
-
-    def of(self, message: str) -> RunWarning:
-        """Returns a warning of this kind."""
-        return RunWarning(self.name.lower().replace("_", "-"), message)
 
 
 @dataclass

@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 from typing import Any
 
-from waggle._warnings import Kind, warn
+from waggle._warnings import RunWarning, warn
 from waggle.trl._fields import honored
 from waggle.trl._plan import Plan
 
@@ -47,9 +47,10 @@ def _infer_devices(args: Any) -> None:
         args.num_devices = args._inferred_devices = fewest
     if args.num_devices == getattr(args, "_inferred_devices", None):
         warn(
-            Kind.DEVICES_INFERRED.of(
+            RunWarning(
+                "devices-inferred",
                 f"num_generations={args.num_generations} does not divide one device's {sampled} completions, so the batch is that"
-                f" of {args.num_devices} devices, the fewest that TRL accepts (set num_devices to the script's number of GPUs)"
+                f" of {args.num_devices} devices, the fewest that TRL accepts (set num_devices to the script's number of GPUs)",
             )
         )
 

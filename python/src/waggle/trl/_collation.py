@@ -18,7 +18,7 @@ from waggle._held_out import each
 from waggle._jvm import is_remote
 from waggle._remote_tables import remote_frame
 from waggle._tables import any_session
-from waggle._warnings import Kind, warn
+from waggle._warnings import RunWarning, warn
 from waggle.errors import Error
 from waggle.trl import _collators, _columns, _examples, _vision
 from waggle.trl._examples import Example
@@ -84,10 +84,11 @@ class _Collated:
             warn(_vision.image_tokens_not_trained("to confirm that, set their labels to -100 in data_collator"))
         if counts["attended"]:
             warn(
-                Kind.LEFT_PADDING_ATTENDED.of(
+                RunWarning(
+                    "left-padding-attended",
                     f"data_collator hides tokens that are labeled or inside the text in {counts['attended']} rows of {self.name},"
                     " and unlike in TRL, the model attends to them (set the labels of padding to -100, and if EOS is the padding"
-                    " token, do not derive attention_mask from it)"
+                    " token, do not derive attention_mask from it)",
                 )
             )
         if not counts["changed"]:

@@ -6,7 +6,7 @@ from typing import Any
 
 from pyspark.sql import DataFrame
 
-from waggle._warnings import Kind, RunWarning, warn
+from waggle._warnings import RunWarning, warn
 from waggle.trl._columns import MASKS
 from waggle.trl._plan import Plan
 from waggle.trl._sequences import IGNORED
@@ -35,9 +35,10 @@ def check(plan: Plan) -> None:
 
 def padding_trained(name: str) -> RunWarning:
     """Returns the warning that a dataset's padding has labels."""
-    return Kind.PADDING_TRAINED.of(
+    return RunWarning(
+        "padding-trained",
         f"{name} is padded, and as in TRL, its padding is trained on whatever attention_mask says (tokenize without"
-        " padding, or set the labels of padding to -100)"
+        " padding, or set the labels of padding to -100)",
     )
 
 

@@ -9,7 +9,7 @@ from typing import Any
 
 from pyspark.sql import DataFrame
 
-from waggle._warnings import Kind, hint
+from waggle._warnings import RunWarning, hint
 from waggle.errors import Error
 from waggle.trl._plan import SAMPLING
 
@@ -106,8 +106,9 @@ def of_example(args: Any, row: _Row, is_formatted: bool = False) -> dict[str, st
         found = {"messages" if _first_message(row[args.dataset_text_field]) else "text": args.dataset_text_field}
     if is_formatted and found != {"text": "text"}:
         hint(
-            Kind.FORMATTING_FUNC_UNUSED.of(
-                f"as in TRL, {' and '.join(found.values())} is trained on, not what formatting_func returns (rename it)"
+            RunWarning(
+                "formatting-func-unused",
+                f"as in TRL, {' and '.join(found.values())} is trained on, not what formatting_func returns (rename it)",
             )
         )
     if args.assistant_only_loss and "messages" not in found:

@@ -7,7 +7,7 @@ from itertools import accumulate, compress
 from typing import Any
 
 from waggle._params import ArgumentError
-from waggle._warnings import Kind, RunWarning, warn
+from waggle._warnings import RunWarning, warn
 from waggle.errors import Error
 from waggle.trl._padding import padded, tensors
 from waggle.trl._sequences import IGNORED, listed
@@ -113,9 +113,10 @@ class DataCollatorForCompletionOnlyLM:
 
     def _not_found(self, name: str, template: list[int], tokens: list[int]) -> RunWarning:
         text = self.tokenizer.decode([token for token in tokens if token != IGNORED])
-        return Kind.RESPONSE_TEMPLATE_NOT_FOUND.of(
+        return RunWarning(
+            "response-template-not-found",
             f"Rows that lack the tokens {template} of {name} {getattr(self, name)!r} are not trained on, such as {text[:200]!r}"
-            " (raise max_length if it was cut off; if a row tokenizes it differently, pass those ids)"
+            " (raise max_length if it was cut off; if a row tokenizes it differently, pass those ids)",
         )
 
     def _flattened(self, ids: list[list[int]], masks: list[list[int]], labels: list[list[int]]) -> dict[str, Any]:

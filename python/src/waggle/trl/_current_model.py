@@ -12,7 +12,7 @@ from contextlib import contextmanager
 from importlib import import_module
 from typing import Any, SupportsIndex
 
-from waggle._warnings import Kind, warn
+from waggle._warnings import RunWarning, warn
 
 _USES_MODEL = "it uses the model"
 
@@ -74,9 +74,10 @@ class CurrentModel:
             was_current, self._is_current = self._is_current, False
             if was_current and _marks(self._held()) != self._marks:
                 warn(
-                    Kind.CALLBACK_HOLDS_MODEL.of(
+                    RunWarning(
+                        "callback-holds-model",
                         "A callback or a reward changed or froze weights of the model object. Unlike in TRL, training does not"
-                        " see that, because the object is a copy (make the change before train())"
+                        " see that, because the object is a copy (make the change before train())",
                     )
                 )
 

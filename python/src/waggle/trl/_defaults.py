@@ -7,7 +7,7 @@ import sys
 from importlib import import_module
 from typing import Any
 
-from waggle._warnings import Kind, warn
+from waggle._warnings import RunWarning, warn
 from waggle.trl import _libraries
 from waggle.trl._arguments import RENAMED
 from waggle.trl._configs import CONFIGS
@@ -39,9 +39,10 @@ def warn_of_unsloth(plan: Plan) -> None:
     left = _left(plan, _of_unsloth(plan))
     if different := _keywords(left | _raised_batch(plan, vars(plan.args) | left)):
         warn(
-            Kind.UNSLOTH_DEFAULTS_DIFFER.of(
+            RunWarning(
+                "unsloth-defaults-differ",
                 f"Unsloth's defaults do not apply to waggle.trl. To train as under Unsloth, set {different}"
-                " (see docs/guides/trl.md#porting-from-unsloth)"
+                " (see docs/guides/trl.md#porting-from-unsloth)",
             )
         )
 

@@ -8,7 +8,7 @@ from importlib.util import find_spec
 from pathlib import Path
 from typing import Any
 
-from waggle._warnings import Kind, warn
+from waggle._warnings import RunWarning, warn
 from waggle.errors import Error
 from waggle.trl import _adapters, _libraries, _loading, _objects
 from waggle.trl._plan import Plan
@@ -53,8 +53,9 @@ def rehearse(plan: Plan, tokenizer: Any) -> None:
     name, output = getattr(model, "name_or_path", plan.given["model"]), Path(plan.args.output_dir)
     if _loading.trains_adapter(plan) and name and (output / "config.json").exists() and Path(name).resolve() == output.resolve():
         warn(
-            Kind.SAVING_WILL_FAIL.of(
-                f"save_model() will not put the adapter into {output}, which holds its base model (set another output_dir)"
+            RunWarning(
+                "saving-will-fail",
+                f"save_model() will not put the adapter into {output}, which holds its base model (set another output_dir)",
             )
         )
 
@@ -83,4 +84,4 @@ def _try_saving(name: str, part: Any) -> None:
             part.save_pretrained(folder)
         except (TypeError, ValueError) as error:
             reason = " ".join(str(error).split())
-            warn(Kind.SAVING_WILL_FAIL.of(f"save_model() will fail unless {name} is corrected: {reason}"))
+            warn(RunWarning("saving-will-fail", f"save_model() will fail unless {name} is corrected: {reason}"))

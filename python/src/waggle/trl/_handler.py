@@ -5,7 +5,7 @@ from __future__ import annotations
 import inspect
 from typing import Any, NoReturn
 
-from waggle._warnings import Kind, warn
+from waggle._warnings import RunWarning, warn
 from waggle.errors import Error
 from waggle.trl._state import TrainerControl, TrainerState
 
@@ -84,8 +84,8 @@ class CallbackHandler:
             places = [index for index, callback in enumerate(self.callbacks) if type(callback).__name__ == name]
             if not places:
                 warn(
-                    Kind.CALLBACK_STATE_UNUSED.of(
-                        f"The checkpoint has the state of a {name}, but the trainer has no such callback"
+                    RunWarning(
+                        "callback-state-unused", f"The checkpoint has the state of a {name}, but the trainer has no such callback"
                     )
                 )
             for index, state in zip(places, stored, strict=False):
@@ -99,4 +99,4 @@ def warn_of_limits(callback: Any) -> None:
     methods = {key for base in type(callback).__mro__ if base.__name__ != "TrainerCallback" for key in vars(base)}
     if missed := [event for event in _UNDELIVERED if event in methods]:
         message = f"{name} will not get {', '.join(missed)}: only Spark's executors see them (use on_step_end or on_evaluate)"
-        warn(Kind.CALLBACK_EVENT_NOT_DELIVERED.of(message))
+        warn(RunWarning("callback-event-not-delivered", message))

@@ -11,7 +11,7 @@ from waggle._params import located
 from waggle._peft import HEADS
 from waggle._tables import any_session
 from waggle._transport import call
-from waggle._warnings import Kind, RunWarning, warn
+from waggle._warnings import RunWarning, warn
 from waggle.trl._plan import Plan
 
 
@@ -39,16 +39,17 @@ def differences(plan: Plan, config: Mapping[str, Any]) -> Iterator[RunWarning]:
     config = config.get("text_config") or config
     rates = [name for name, rate in config.items() if re.search("dropout|pdrop", name) and rate]
     if rates and not getattr(plan.args, "disable_dropout", False):
-        yield Kind.DROPOUT_NOT_APPLIED.of(
-            f"The model's dropout ({', '.join(rates)}) has no effect: Waggle applies only LoRA's dropout"
+        yield RunWarning(
+            "dropout-not-applied", f"The model's dropout ({', '.join(rates)}) has no effect: Waggle applies only LoRA's dropout"
         )
     if config.get("router_aux_loss_coef") and getattr(plan.args, "router_aux_loss_coef", 0) is None:
-        yield Kind.ROUTER_LOSS_NOT_APPLIED.of(
-            "The model's router_aux_loss_coef has no effect: Waggle has no load-balancing loss (set router_aux_loss_coef=0)"
+        yield RunWarning(
+            "router-loss-not-applied",
+            "The model's router_aux_loss_coef has no effect: Waggle has no load-balancing loss (set router_aux_loss_coef=0)",
         )
     if plan.kind == "reward" and _freezes_head(plan.given.get("peft_config")):
-        yield Kind.SCORE_HEAD_TRAINED.of(
-            'The score head is trained, although PEFT would leave it frozen (set modules_to_save=["score"])'
+        yield RunWarning(
+            "score-head-trained", 'The score head is trained, although PEFT would leave it frozen (set modules_to_save=["score"])'
         )
 
 

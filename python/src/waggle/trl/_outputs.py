@@ -12,7 +12,7 @@ from huggingface_hub import CommitInfo
 from waggle._params import PathLike
 from waggle._tables import any_session
 from waggle._transport import call
-from waggle._warnings import Kind, RunWarning, from_json, hint, warn
+from waggle._warnings import RunWarning, from_json, hint, warn
 from waggle.errors import Error
 from waggle.estimator import Method
 from waggle.trl import _card, _hub, _runs, _training_args
@@ -168,7 +168,7 @@ class Outputs(Events):
         """Writes checkpoint-N, and removes those whose steps the run no longer keeps."""
         folder = self._output / f"checkpoint-{self.state.global_step}"
         if self._policy.starts_from(folder):
-            hint(Kind.CHECKPOINT_NOT_REPLACED.of(f"{folder} is left as it is, because training started from it"))
+            hint(RunWarning("checkpoint-not-replaced", f"{folder} is left as it is, because training started from it"))
             return
         self._policy.save(folder, _runs.checkpoint(self._run, step))
         self._write_state(folder)
@@ -178,4 +178,4 @@ class Outputs(Events):
             try:
                 self._upload(f"Training in progress, step {self.state.global_step}")
             except Error as error:
-                warn(Kind.CHECKPOINT_UPLOAD_FAILED.of(f"{error}; training continues"))
+                warn(RunWarning("checkpoint-upload-failed", f"{error}; training continues"))

@@ -18,7 +18,7 @@ from waggle import _transfer
 from waggle._jvm import is_remote
 from waggle._params import PathLike
 from waggle._tables import any_session
-from waggle._warnings import Kind, hint, warn
+from waggle._warnings import RunWarning, hint, warn
 from waggle.errors import Error
 from waggle.model import Model
 from waggle.trl import _adapters, _base_fingerprint, _loading, _models, _objects, _processors, _trainable
@@ -182,9 +182,10 @@ class Policy:
                     _adapters.add_embeddings(self._held, weights)
             if self.is_adapter and (base := _models.changed_base(weights)):
                 warn(
-                    Kind.ADAPTER_NEEDS_CHANGED_BASE.of(
+                    RunWarning(
+                        "adapter-needs-changed-base",
                         f"The adapter works only with the changed base model in {base}, which is not saved or pushed with it"
-                        " (keep that folder, or save trainer.model.merge_and_unload())"
+                        " (keep that folder, or save trainer.model.merge_and_unload())",
                     )
                 )
             written |= set(os.listdir(local))
@@ -195,7 +196,7 @@ class Policy:
             for name in stale:
                 target.copy(name, aside)
                 target.delete(name)
-            hint(Kind.EARLIER_WEIGHTS_MOVED.of(f"moved {', '.join(stale)} of an earlier model to {aside}"))
+            hint(RunWarning("earlier-weights-moved", f"moved {', '.join(stale)} of an earlier model to {aside}"))
 
     @property
     def _saves_embeddings(self) -> bool:

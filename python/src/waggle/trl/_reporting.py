@@ -11,7 +11,7 @@ from typing import Any
 
 from waggle._tables import any_session
 from waggle._transport import call
-from waggle._warnings import Kind, warn
+from waggle._warnings import RunWarning, warn
 from waggle.trl._callbacks import TrainerCallback
 from waggle.trl._completions import CompletionsCallback
 from waggle.trl._fields import honored, refused, without_effect
@@ -76,9 +76,10 @@ def translate(plan: Plan) -> None:
         plan.keywords["report_to"] = trackers
     if skipped := [name for name in names if name in _SKIPPED]:
         warn(
-            Kind.TRACKER_SKIPPED.of(
+            RunWarning(
+                "tracker-skipped",
                 f"Nothing is reported to {', '.join(skipped)}. The curves are in the run's report.html; "
-                'report_to also takes "wandb", "tensorboard" and "mlflow", and on_log of a callback gets every entry.'
+                'report_to also takes "wandb", "tensorboard" and "mlflow", and on_log of a callback gets every entry.',
             )
         )
 

@@ -10,7 +10,7 @@ from typing import Any
 from waggle._params import located
 from waggle._tables import any_session
 from waggle._transport import Handle, call
-from waggle._warnings import Kind, warn
+from waggle._warnings import RunWarning, warn
 from waggle.errors import Error
 from waggle.trl import _columns
 from waggle.trl._plan import Plan
@@ -32,9 +32,10 @@ def warn_of(plan: Plan, model: str, roles: Mapping[str, str], rows: Sequence[Map
         # An ordinary text has the BOS token, its own and the EOS token.
         if len(ordinary) > 2 and any(ids[:2] == [ordinary[0]] * 2 for ids in sequences):
             warn(
-                Kind.SECOND_BOS.of(
+                RunWarning(
+                    "second-bos",
                     "Rows start with two BOS tokens, as in current TRL: their text has one, and the tokenizer adds another (pass"
-                    " messages instead of rendered text, or remove that token from the text)"
+                    " messages instead of rendered text, or remove that token from the text)",
                 )
             )
 

@@ -19,7 +19,7 @@ from waggle._functions import reward_name
 from waggle._images import with_encoded_images
 from waggle._rewards import functions as functions_of
 from waggle._tables import any_session, data_frame, is_distributed, local_rows
-from waggle._warnings import Kind, hint, warn
+from waggle._warnings import RunWarning, hint, warn
 from waggle.trl._folder import Folder
 from waggle.trl._plan import Plan
 from waggle.trl._policy import name_of
@@ -64,24 +64,30 @@ def warn_of_changes(run: Folder, stored: Mapping[str, Any], plan: Plan, model: s
             unknown.append(name)
         elif before != after:
             warn(
-                Kind.CHANGED_DATA_IGNORED.of(
+                RunWarning(
+                    "changed-data-ignored",
                     f"{name} is not the one that {run} started with. Unlike in TRL, it is ignored, and the run continues on its"
-                    f" stored rows (to use it, {_REMEDY})"
+                    f" stored rows (to use it, {_REMEDY})",
                 )
             )
     # A collator is compared by its effect, which other rows would change too.
     if "collated" in stored and now["data"] == data and stored["collated"] != _collated(plan):
         warn(
-            Kind.CHANGED_DATA_IGNORED.of(
+            RunWarning(
+                "changed-data-ignored",
                 f"data_collator gives other tokens or labels than when {run} started. Unlike in TRL, it is ignored, and the run"
-                f" continues on its stored rows (to use it, {_REMEDY})"
+                f" continues on its stored rows (to use it, {_REMEDY})",
             )
         )
     if is_recent:
         _warn_of_code(run, stored["code"], now["code"], plan, adopted)
     _warn_of_model(run, stored["model"], model)
     if unknown:
-        hint(Kind.RESUMED_WITHOUT_COMPARISON.of(f"cannot tell whether {', '.join(unknown)} changed; {run} uses what it stored"))
+        hint(
+            RunWarning(
+                "resumed-without-comparison", f"cannot tell whether {', '.join(unknown)} changed; {run} uses what it stored"
+            )
+        )
 
 
 def _warn_of_code(
@@ -93,9 +99,10 @@ def _warn_of_code(
         if is_kept and len(before[name]) == len(after[name]):
             continue
         warn(
-            Kind.CHANGED_CODE_IGNORED.of(
+            RunWarning(
+                "changed-code-ignored",
                 f"{name} was {before[name]} when {run} started, and is now {after[name]}. Resuming continues with the former"
-                f" (to use the latter, {_REMEDY})"
+                f" (to use the latter, {_REMEDY})",
             )
         )
     given = _stored_code.given(*(plan.given.get(name) for name in _CODE))
@@ -103,7 +110,7 @@ def _warn_of_code(
     _stored_code.warn_of_changes(str(run), stored, given, _REMEDY, adopted=adopted)
     if process == "script" and len(functions_of(plan.given.get("reward_funcs"))) > sum(bool(one["channel"]) for one in stored):
         message = f'reward_process="script" has no effect on the functions that {run} started with on the executors'
-        warn(Kind.SETTING_WITHOUT_EFFECT.of(f"{message} (to move them, {_REMEDY})"))
+        warn(RunWarning("setting-without-effect", f"{message} (to move them, {_REMEDY})"))
 
 
 def _warn_of_model(run: Folder, source: Mapping[str, Any], model: str) -> None:
@@ -111,9 +118,10 @@ def _warn_of_model(run: Folder, source: Mapping[str, Any], model: str) -> None:
     known = {_short(source[key]) for key in ("name", "path", "original") if source[key]}
     if model and _short(model) not in known:
         warn(
-            Kind.CHANGED_MODEL_IGNORED.of(
+            RunWarning(
+                "changed-model-ignored",
                 f"model is {model}, but {run} started from {source['name'] or source['path']}. Resuming continues with the"
-                " run's own weights (to train the other model, remove resume_from_checkpoint)"
+                " run's own weights (to train the other model, remove resume_from_checkpoint)",
             )
         )
 

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from waggle._download import download
-from waggle._warnings import Kind, warn
+from waggle._warnings import RunWarning, warn
 from waggle.trl._plan import Plan
 
 _FIELD = "chat_template_path"
@@ -51,8 +51,9 @@ def _clone(plan: Plan, folder: Path) -> None:
         )
     elif missing:
         warn(
-            Kind.TEMPLATE_TOKENS_NOT_ADDED.of(
-                f"Unlike in TRL, {', '.join(missing)} of the chat template are not added to the vocabulary"
+            RunWarning(
+                "template-tokens-not-added",
+                f"Unlike in TRL, {', '.join(missing)} of the chat template are not added to the vocabulary",
             )
         )
     plan.settings |= {"models.policy.chat-template": template, "models.policy.eos-token": eos}

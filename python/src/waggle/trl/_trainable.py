@@ -6,7 +6,7 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from waggle._warnings import Kind, warn
+from waggle._warnings import RunWarning, warn
 from waggle.errors import Error
 from waggle.trl import _adapters
 from waggle.trl._plan import Plan
@@ -67,7 +67,7 @@ def resume_without_dropout(stored: dict[str, Any], wanted: dict[str, Any]) -> No
     """Removes dropout from the wanted settings if a run began without it, as all runs of earlier releases did."""
     before, now = stored.get("lora"), wanted.get("lora")
     if isinstance(before, dict) and isinstance(now, dict) and "dropout" not in before and now.pop("dropout", 0):
-        warn(Kind.DROPOUT_NOT_APPLIED.of("lora_dropout has no effect: the run began without dropout, and continues so"))
+        warn(RunWarning("dropout-not-applied", "lora_dropout has no effect: the run began without dropout, and continues so"))
 
 
 def frozen(parameters: Mapping[str, Any]) -> tuple[str, ...]:

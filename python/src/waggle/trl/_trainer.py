@@ -20,7 +20,7 @@ from waggle._params import PathLike
 from waggle._script import Script
 from waggle._training import resumed
 from waggle._trl import unknown_keywords
-from waggle._warnings import Collector, Kind, collected, hint, warn
+from waggle._warnings import Collector, RunWarning, collected, hint, warn
 from waggle.errors import Error
 from waggle.estimator import Method
 from waggle.model import Model
@@ -193,9 +193,10 @@ class Trainer(Outputs, metaclass=_TrainerType):
             if flow.step and is_running() and _runs.steps(self._run):
                 self._policy.adopt(Model(self._run.uri))
                 hint(
-                    Kind.TRAINING_UNFINISHED.of(
+                    RunWarning(
+                        "training-unfinished",
                         f"training did not finish; the trainer's model is now the one that {self._run} saved."
-                        " To continue with its callbacks, call trainer.train(resume_from_checkpoint=True)"
+                        " To continue with its callbacks, call trainer.train(resume_from_checkpoint=True)",
                     )
                 )
             raise
@@ -210,9 +211,10 @@ class Trainer(Outputs, metaclass=_TrainerType):
             )
         if self._policy.trained is not None:
             warn(
-                Kind.OPTIMIZER_RESET.of(
+                RunWarning(
+                    "optimizer-reset",
                     "Unlike in TRL, training again resets AdamW's moments (to keep them, raise num_train_epochs or max_steps and"
-                    " pass resume_from_checkpoint=True)"
+                    " pass resume_from_checkpoint=True)",
                 )
             )
         source = self._policy.current(self._scratch)
@@ -313,7 +315,7 @@ class Trainer(Outputs, metaclass=_TrainerType):
         plan = self._translate(eval_dataset)
         plan.check()
         if plan.ignored:
-            hint(Kind.SETTING_WITHOUT_EFFECT.of(f"these have no effect in Waggle: {', '.join(sorted(set(plan.ignored)))}"))
+            hint(RunWarning("setting-without-effect", f"these have no effect in Waggle: {', '.join(sorted(set(plan.ignored)))}"))
         self._policy.plan = plan
         return plan
 

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 from waggle._tables import is_distributed
-from waggle._warnings import Kind, RunWarning, warn
+from waggle._warnings import RunWarning, warn
 from waggle.trl import _adapters, _columns, _loading, _names
 from waggle.trl._plan import Plan
 from waggle.trl._trainable import is_in_tower
@@ -68,16 +68,18 @@ def warn_of_differences(plan: Plan) -> None:
             else "pass a model object whose tower and connector have requires_grad=False"
         )
         warn(
-            Kind.VISION_TOWER_FROZEN.of(
-                f"Unlike in TRL, the vision tower and its connector stay frozen, such as {name} (to confirm that, {remedy})"
+            RunWarning(
+                "vision-tower-frozen",
+                f"Unlike in TRL, the vision tower and its connector stay frozen, such as {name} (to confirm that, {remedy})",
             )
         )
 
 
 def image_tokens_not_trained(remedy: str) -> RunWarning:
     """Returns the warning that TRL would train the model to predict an image's tokens."""
-    return Kind.IMAGE_TOKENS_NOT_TRAINED.of(
-        f"Unlike in TRL, the loss leaves out the tokens that stand for images, so it has another value ({remedy})"
+    return RunWarning(
+        "image-tokens-not-trained",
+        f"Unlike in TRL, the loss leaves out the tokens that stand for images, so it has another value ({remedy})",
     )
 
 

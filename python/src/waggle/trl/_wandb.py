@@ -10,7 +10,7 @@ import tempfile
 from numbers import Number
 from typing import Any
 
-from waggle._warnings import Kind, warn
+from waggle._warnings import RunWarning, warn
 from waggle.errors import Error
 from waggle.trl import _shared_fields
 from waggle.trl._callbacks import TrainerCallback
@@ -38,9 +38,13 @@ class WandbCallback(TrainerCallback):
 
     def on_train_begin(self, args: Any, state: TrainerState, control: TrainerControl, **kwargs: Any) -> None:
         if self._log_model not in _UPLOADS and self._log_model.lower() not in ("", "false"):
-            warn(Kind.SETTING_WITHOUT_EFFECT.of('WANDB_LOG_MODEL is ignored: it must be "end", "checkpoint" or "false"'))
+            warn(RunWarning("setting-without-effect", 'WANDB_LOG_MODEL is ignored: it must be "end", "checkpoint" or "false"'))
         if os.environ.get("WANDB_WATCH", "").lower() not in ("", "false"):
-            warn(Kind.SETTING_WITHOUT_EFFECT.of("WANDB_WATCH is ignored: Waggle sends W&B no histograms of weights or gradients"))
+            warn(
+                RunWarning(
+                    "setting-without-effect", "WANDB_WATCH is ignored: Waggle sends W&B no histograms of weights or gradients"
+                )
+            )
         if flow := self._trainer._running:
             run = self._run(json.loads(flow.steps.read(_FILE) or "{}"))
             if not run.disabled:

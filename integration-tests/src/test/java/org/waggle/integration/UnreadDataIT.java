@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.waggle.common.warning.DataWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 
 /** Unknown columns, message keys, roles and files are applied or reported. JSON is written with single quotes. */
 @ExtendWith(SharedSpark.class)
@@ -48,7 +48,7 @@ class UnreadDataIT {
         return "{path: '%s', held-out: 0}".formatted(folder.resolve(path));
     }
 
-    private String warning(DataWarning kind) {
+    private String warning(WarningKind kind) {
         List<Warning> found = data.warnings().stream()
                 .filter(warning -> warning.name().equals(kind.id()))
                 .toList();
@@ -65,7 +65,7 @@ class UnreadDataIT {
 
         assertThat(data.shown(task, GRPO, MATH))
                 .contains("ground truth: 99, as math reads it in: She has 3, by rule 99.");
-        assertThat(warning(DataWarning.UNREAD_COLUMNS))
+        assertThat(warning(WarningKind.UNREAD_COLUMNS))
                 .isEqualTo(
                         "columns that are not read: Body (4 rows, such as \"Ann has 0 pens.\"), final_answer (4 rows, such as 3),"
                                 + " split (4 rows, such as \"train\" and \"test\"). To use one, or to confirm that none is needed,"
@@ -84,7 +84,7 @@ class UnreadDataIT {
                 GRPO,
                 MATH);
 
-        assertThat(warning(DataWarning.UNREAD_COLUMNS)).contains("schema (", "review_status (");
+        assertThat(warning(WarningKind.UNREAD_COLUMNS)).contains("schema (", "review_status (");
     }
 
     @Test
@@ -97,7 +97,7 @@ class UnreadDataIT {
 
         data.shown(task, GRPO, MATH);
 
-        assertThat(warning(DataWarning.UNREAD_COLUMNS))
+        assertThat(warning(WarningKind.UNREAD_COLUMNS))
                 .startsWith("columns that are not read: tolerance (4 rows, such as 0.01 and 0.5), zq (4 rows, such as"
                         + " \"de\" and \"fr\"), batch (4 rows, such as 100 and 101). ");
         data.shown(
@@ -106,7 +106,7 @@ class UnreadDataIT {
                 MATH,
                 "evaluators.held-out=pass-at-k",
                 "scheduled={type: series, new-data: {type: partition, name: batch}}");
-        assertThat(warning(DataWarning.UNREAD_COLUMNS)).doesNotContain("batch");
+        assertThat(warning(WarningKind.UNREAD_COLUMNS)).doesNotContain("batch");
     }
 
     @Test
@@ -114,7 +114,7 @@ class UnreadDataIT {
         String row = "{'question':'Sum?','answer':'3','row_weight':<0.2|0.7>,'total_reward':<2|5>,'total_tokens':1#}";
         data.shown(rows("a.jsonl", row), "sft");
 
-        assertThat(warning(DataWarning.UNREAD_COLUMNS))
+        assertThat(warning(WarningKind.UNREAD_COLUMNS))
                 .contains("row_weight (", "total_reward (")
                 .doesNotContain("total_tokens");
     }
@@ -146,7 +146,7 @@ class UnreadDataIT {
         for (String task : List.of(lines, parquet, table)) {
             data.shown(task, GRPO, MATH);
 
-            assertThat(warning(DataWarning.UNREAD_COLUMNS))
+            assertThat(warning(WarningKind.UNREAD_COLUMNS))
                     .contains(
                             "zq (4 rows",
                             "背景 (",
@@ -169,13 +169,13 @@ class UnreadDataIT {
                         "{'task_id':#,'text':'Add # to a number.','code':'def add(x):\\n    return x + #',"
                                 + "'examples':['assert add(0) == #']}"),
                 "sft");
-        assertThat(warning(DataWarning.UNREAD_COLUMNS))
+        assertThat(warning(WarningKind.UNREAD_COLUMNS))
                 .contains("code (4 rows", "examples (", "task.columns")
                 .doesNotContain("task_id");
 
         String rated = rows("b.jsonl", "{'prompt':'Add 1 and 2.','response':'#','helpfulness':#,'verbosity':1}");
         data.shown(rated, "sft");
-        assertThat(warning(DataWarning.UNREAD_COLUMNS)).contains("helpfulness (4 rows, such as 0 and 1)");
+        assertThat(warning(WarningKind.UNREAD_COLUMNS)).contains("helpfulness (4 rows, such as 0 and 1)");
         assertThatThrownBy(() -> data.shown(rated, "reward-model")).hasMessageContaining("attribute-reward-model");
     }
 
@@ -183,7 +183,7 @@ class UnreadDataIT {
     void aColumnOfOnlyTheLastRowIsReported() throws IOException {
         data.shown(data.file("a.jsonl", PLAIN, PLAIN.replace("}", ",'remark':'Answer in French, please.'}")), "sft");
 
-        assertThat(warning(DataWarning.UNREAD_COLUMNS)).contains("remark (1 row,");
+        assertThat(warning(WarningKind.UNREAD_COLUMNS)).contains("remark (1 row,");
     }
 
     @Test
@@ -198,7 +198,7 @@ class UnreadDataIT {
 
         data.shown(task, GRPO, "rewards.r={type: trl, file: '%s'}".formatted(code));
 
-        assertThat(warning(DataWarning.UNREAD_COLUMNS))
+        assertThat(warning(WarningKind.UNREAD_COLUMNS))
                 .contains("body (", "split (")
                 .doesNotContain("cases", "rubric");
     }
@@ -213,7 +213,7 @@ class UnreadDataIT {
                         + "'thought':'Small.','toolCalls':[{'name':'zoom'}]}],'chat_template_kwargs':{'tone':'dry'}}");
 
         data.shown(task, "sft");
-        assertThat(warning(DataWarning.UNREAD_MESSAGE_KEYS))
+        assertThat(warning(WarningKind.UNREAD_MESSAGE_KEYS))
                 .contains(
                         "key 'images' (4 rows, such as [\"0.png\"])",
                         "key 'name'",
@@ -228,7 +228,7 @@ class UnreadDataIT {
 
         String reading = DataPreview.CHATML.replace("{{ m.content }}", "{{ m.name }}{{ tone }}{{ m.content }}");
         data.shown(task, "sft", "models.policy.chat-template='%s'".formatted(reading));
-        assertThat(warning(DataWarning.UNREAD_MESSAGE_KEYS))
+        assertThat(warning(WarningKind.UNREAD_MESSAGE_KEYS))
                 .contains("'images'")
                 .doesNotContain("'name'", "'tone'");
     }
@@ -239,14 +239,14 @@ class UnreadDataIT {
         data.shown(
                 rows("a.jsonl", "{'chosen':%s,'rejected':%s}".formatted(side.formatted("Ho"), side.formatted("No"))),
                 "dpo");
-        assertThat(warning(DataWarning.UNREAD_MESSAGE_KEYS)).contains("key 'file' (4 rows");
+        assertThat(warning(WarningKind.UNREAD_MESSAGE_KEYS)).contains("key 'file' (4 rows");
 
         data.shown(
                 rows(
                         "b.jsonl",
                         "{'messages':'%s'}".formatted(side.formatted("Ho").replace("'", "\\'"))),
                 GRPO);
-        assertThat(warning(DataWarning.UNREAD_MESSAGE_KEYS)).contains("key 'file' (4 rows");
+        assertThat(warning(WarningKind.UNREAD_MESSAGE_KEYS)).contains("key 'file' (4 rows");
     }
 
     @Test
@@ -260,7 +260,7 @@ class UnreadDataIT {
 
         data.shown(task, "sft", "models.policy.chat-template='%s'".formatted(naming));
 
-        assertThat(warning(DataWarning.UNKNOWN_ROLES))
+        assertThat(warning(WarningKind.UNKNOWN_ROLES))
                 .contains("role 'sys' (4 rows, such as \"Be brief.\")", "role 'Assistant'")
                 .doesNotContain("critic", "human");
     }
@@ -268,10 +268,10 @@ class UnreadDataIT {
     @Test
     void listsAndObjectsThatBecomeTextAreReported() throws IOException {
         data.shown(rows("a.jsonl", "{'question':'Hi #','context':{'title':['A']},'answer':{'value':#}}"), GRPO, MATH);
-        assertThat(warning(DataWarning.STRUCTURE_AS_TEXT)).contains("column 'context' (4 rows", "column 'answer'");
+        assertThat(warning(WarningKind.STRUCTURE_AS_TEXT)).contains("column 'context' (4 rows", "column 'answer'");
 
         data.shown(rows("b.jsonl", "{'prompt':[{'role':'user','content':{'ask':'Hi #'}}]}"), GRPO);
-        assertThat(warning(DataWarning.STRUCTURE_AS_TEXT)).contains("the content of role 'user'");
+        assertThat(warning(WarningKind.STRUCTURE_AS_TEXT)).contains("the content of role 'user'");
     }
 
     @Test
@@ -285,9 +285,9 @@ class UnreadDataIT {
         Files.writeString(folder.resolve("math/README.md"), card + "---\n");
 
         data.shown(task("math"), GRPO);
-        assertThat(warning(DataWarning.UNREAD_CONFIGURATIONS))
+        assertThat(warning(WarningKind.UNREAD_CONFIGURATIONS))
                 .contains("not read: geometry, number_theory.", "math/*/train*'");
-        assertThat(warning(DataWarning.UNREAD_FILES)).contains("loose.jsonl");
+        assertThat(warning(WarningKind.UNREAD_FILES)).contains("loose.jsonl");
         assertThat(data.shown(task("math/*/train*"), GRPO))
                 .contains("12 to train on")
                 .doesNotContain("hint");
@@ -312,11 +312,11 @@ class UnreadDataIT {
         data.file("a/lengths.json", "{'longest':3}");
 
         data.shown(task("a"), GRPO);
-        assertThat(warning(DataWarning.UNREAD_FILES))
+        assertThat(warning(WarningKind.UNREAD_FILES))
                 .contains("part2.jsonl (", "more/b.jsonl (", "extra.csv (", "sheet.xlsx (", "system_prompt.txt (")
                 .doesNotContain("test.jsonl", "lengths.json", "prepare", "requirements", "shop");
         data.shown(task("b"), GRPO);
-        assertThat(warning(DataWarning.HELD_OUT_FILES_TRAINED))
+        assertThat(warning(WarningKind.HELD_OUT_FILES_TRAINED))
                 .contains("holdout.jsonl")
                 .doesNotContain("rows.jsonl");
     }
@@ -349,14 +349,14 @@ class UnreadDataIT {
                 .contains("29 to train on, 0 held out, 1 dropped for an empty completion")
                 .doesNotContain("hint");
         data.shown(data.file("b.jsonl", few[6], few[7]), "sft");
-        assertThat(warning(DataWarning.MANY_EMPTY_COMPLETIONS)).contains("empty in 1 row");
+        assertThat(warning(WarningKind.MANY_EMPTY_COMPLETIONS)).contains("empty in 1 row");
     }
 
     @Test
     void manyInvalidRowsAreReportedEvenIfDroppingThemIsAllowed() throws IOException {
         data.shown(rows("a.jsonl", "{'question':<'Hi #'|null>,'answer':'#'}"), GRPO, "task.invalid=drop");
 
-        assertThat(warning(DataWarning.MANY_UNUSABLE_ROWS)).contains("2 dropped as invalid, beside 2 rows to train on");
+        assertThat(warning(WarningKind.MANY_UNUSABLE_ROWS)).contains("2 dropped as invalid, beside 2 rows to train on");
     }
 
     @Test
@@ -393,7 +393,7 @@ class UnreadDataIT {
             assertThat(data.shown(task, "sft", "task.preprocessing=trl", columns))
                     .contains("4 to train on")
                     .doesNotContain("waggle_");
-            assertThat(warning(DataWarning.UNAPPLIED_ATTENTION_MASK))
+            assertThat(warning(WarningKind.UNAPPLIED_ATTENTION_MASK))
                     .contains("'attention_mask' is not applied", "4 rows");
         }
     }

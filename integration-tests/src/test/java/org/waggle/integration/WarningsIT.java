@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.waggle.common.warning.WarningKinds;
+import org.waggle.common.warning.WarningKind;
 
 /** Warnings reach the run's files and its summary, and stop a strict run. */
 @ExtendWith(SharedSpark.class)
@@ -132,7 +132,7 @@ class WarningsIT {
         assertThat(restarted.out()).contains("resuming after step " + finished);
         assertThat(new RunFiles(run).metrics()).hasSize(finished);
 
-        String all = String.join(",", WarningKinds.names());
+        String all = String.join(",", WarningKind.names());
         Waggle.Outcome allowed = train(plus(UNREWARDED_RL, "--strict", "--allow-warnings", all, "--resume", "auto"));
 
         assertThat(allowed.code()).as(allowed.err()).isZero();

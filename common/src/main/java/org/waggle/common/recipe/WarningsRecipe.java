@@ -5,7 +5,7 @@ import java.util.List;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
-import org.waggle.common.warning.WarningKinds;
+import org.waggle.common.warning.WarningKind;
 
 @Doc("Which warnings stop a run. Every warning is printed, and stored with the run.")
 public record WarningsRecipe(
@@ -21,7 +21,7 @@ public record WarningsRecipe(
         allow = List.copyOf(allow);
         for (String name : allow) {
             Check.that(
-                    WarningKinds.named(name).isPresent(),
+                    WarningKind.named(name).isPresent(),
                     "allow",
                     name,
                     "must be the name of a warning; docs/reference/warnings.md lists them");

@@ -20,7 +20,7 @@ public record Warning(String name, String message) implements Serializable {
 
     /** Returns the printed form: the message after {@code hint:} or {@code warning:}. */
     public String line() {
-        boolean isFault = WarningKinds.named(name).filter(WarningKind::isFault).isPresent();
+        boolean isFault = WarningKind.named(name).filter(WarningKind::isFault).isPresent();
         return (isFault ? "warning: " : HINT) + text();
     }
 }

@@ -1,36 +1,397 @@
 package org.waggle.common.warning;
 
+import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
-/**
- * One cause of warnings. Kinds are constants of the enums that {@link WarningKinds} lists. Recipes and stored runs hold
- * their names, so a released constant is never renamed or removed.
- */
-public interface WarningKind {
-    /** Returns the enum constant's name. */
-    String name();
+/** The causes of all warnings, also Python's. Recipes and stored runs hold their names, so none is ever renamed. */
+public enum WarningKind {
+    // Data
+    UNREAD_COLUMNS(
+            "Columns or nested fields that are not read hold text, lists, or values that tell rows apart, such as a split or a weight. Give one a role in `task.columns`, join several with a template such as `prompt: \"{body} {question}\"`, or select rows with SQL. Setting `task.columns` confirms that the others are not needed. In a `waggle.trl` script, move the value into the prompt with `dataset.map`, or remove the column."),
+    UNREAD_IMAGES(
+            "The model reads images, and the data have a column of them that has no role, so the model answers without seeing them. Add `prompt_images: COLUMN` to `task.columns`. Web addresses are not downloaded, so store the files or their paths."),
+    UNREAD_MESSAGE_KEYS(
+            "A key of a message, a content part or a template variable changes neither the tokens nor the loss mask. Move text into `content` and calls into `tool_calls`, mask a turn with `weight: 0`, or use a chat template that reads the key."),
+    UNKNOWN_ROLES(
+            "A message has a role that is not standard, and that the chat template does not name. The model sees the role as it is, and the message does not count as the assistant's. Rename it to `system`, `user`, `assistant` or `tool`."),
+    UNREAD_CONFIGURATIONS(
+            "A dataset has several configurations and no default, so only the first is read. Give a pattern such as `math/*/train*` to read all, or one configuration's folder."),
+    UNREAD_FILES(
+            "A dataset's folder has data files that are in no split that is read, or files of another format. Give a pattern of the files to read, or join them with SQL."),
+    HELD_OUT_FILES_TRAINED(
+            "Some of the training files are named like a validation or test split. Name only the training files in `task.path`, and the others in `task.held-out`."),
+    PROMPTS_ALSO_HELD_OUT(
+            "Most training rows are dropped because the held-out set has their prompt. If the rows differ in what the reward reads, keep them with `task.preprocessing: trl`."),
+    MANY_UNUSABLE_ROWS(
+            "Rows that are invalid, too long, or without a token to train on are dropped, and there is more than one for 20 training rows. The data's summary gives the reasons. Correct the rows, or raise `task.max-tokens`."),
+    MANY_EMPTY_COMPLETIONS(
+            "Rows with an empty completion are dropped, and there is more than one for 20 training rows. Check which column `task.columns` takes as the completion."),
+    UNAPPLIED_ATTENTION_MASK(
+            "Tokenized rows have an `attention_mask` with zeros, which is not applied, so the padding is part of the examples. Store the rows without padding."),
+    CLASS_INDICES(
+            "The answer column holds the indices of a `ClassLabel`, so the model learns to write numbers. Map it to a new column with `ClassLabel.int2str`."),
+    STRUCTURE_AS_TEXT(
+            "A list or an object reaches the model as text, usually with its brackets and quotes. Name one item in `task.columns`, as in `answer.0`, give a conversation the role `messages`, or build the text with a template or SQL."),
+    SEVERAL_ANSWERS(
+            "The ground truth is a list of texts. `math` and `numeric` accept any one of them, and `exact-match` does so with `any-listed: true`. To require all, join them into one text."),
+    HIDDEN_NAMES(
+            "A row's tests call a function or class whose name the prompt does not have, so a right program passes only if it guesses the name. Add the declaration or a test to the prompt, with the role `prompt_input` or a template in `task.columns`."),
+    REPEATED_PROMPTS(
+            "Nearly all rows have the same prompt, although their answers or tests differ. The prompt's column probably holds an instruction, and another one the problem. Name that one in `task.columns`, or join both with a template."),
+    UNBALANCED_LABELS(
+            "Desirable and undesirable completions do not weigh about the same in KTO's loss, so the model mostly learns to raise or to lower all of them. Set the weight that the message gives, or add rows of the rarer kind."),
+    CONTROL_TOKENS(
+            "The text of a message contains a special token such as `<|im_end|>`, which the model reads as the structure of the conversation. Remove it, or pass an already rendered chat as a text prompt."),
+    OTHER_CHAT_TEMPLATE(
+            "A prompt looks rendered by another model's chat template, and is rendered again. Pass messages, or set the model's `prompts: plain`."),
+    RENDERED_PROMPT_LACKS_PART(
+            "An already rendered prompt is used as it is, so it lacks the recipe's system message or a column that would extend it. Render it with that part, or pass messages."),
+    TEMPLATE_OMITS_PART(
+            "The model's chat template leaves out a system message, tool definitions, reasoning or the text beside a tool call. The message says where to move it."),
+    FINAL_ASSISTANT_TURN(
+            "An RL prompt ends in an assistant message, which is left out. To continue it instead, set the template variable `continue_final_message`."),
+    NULL_TOOL_ARGUMENTS(
+            "Tool calls are trained with null arguments, which Arrow may have filled in from other rows. Remove them, or give the column the feature `Json()`."),
+    STRUCT_TOOL_ARGUMENTS(
+            "A table stores the arguments of all tool calls as one struct, which fixes their order and number types. Store the arguments as JSON text."),
+    INVALID_ROWS_TRAINED(
+            "With `task.preprocessing: trl`, rows are trained on that are otherwise invalid, for example because the chat template omits their tool calls. Fix the rows or the template."),
+    REPEATED_EOS(
+            "A completion has whitespace after its EOS token, so a second one is appended and trained. Remove the whitespace."),
+    MISSING_STOP_TOKEN(
+            "No token that stops generation ends the model's turn, so completions run to their length limit. Set `--eos-token` to the token with which the chat template ends turns, or end each row with the EOS token."),
+    EMPTY_IMAGE_PROMPTS(
+            "A model that is conditioned on text trains on images with empty prompts. If the data have captions, check the skipped files and unused columns."),
+    MISSING_CAPTIONS(
+            "Some images have no caption, and get their folder's name as the prompt. Put each caption in a text file beside its image, or in a `metadata.jsonl`."),
+    QUERY_WITHOUT_CHAT(
+            "A query over rollouts selects `prompt` without `chat`, so only the last user message of each conversation is trained on, without any images. Select `chat` too."),
+    EARLIER_DATA_HINT(
+            "The run's dataset snapshot was written by an earlier release, which stored this hint without a name. The message says what to do."),
+
+    // Tables and series
+    TABLE_READ_AS_FILES(
+            "The folder of a Delta or Iceberg table was read without its connector. Its files may hold rows of failed or rolled-back writes, and columns that were dropped or renamed. Start Spark with the options in the message."),
+    TABLE_VERSION_GUESSED(
+            "The folder belongs to an Iceberg table whose current version is recorded in a catalog, so its newest metadata file was read. After a failed commit, that may be the wrong one. Configure the catalog, and read the table by its name."),
+    LATE_ROWS(
+            "Rows arrived with a value of `scheduled.new-data`'s column that the series had already passed, so no run reads them. Start a new series with a column that records when a row was added."),
+    UNDATED_ROWS(
+            "Rows have a null in `scheduled.new-data`'s column, so no run reads them. Give them a value, or filter them out in `task.sql`."),
+    FUTURE_DATED_DATA(
+            "Rows or files are dated more than a day after the run's start, probably by a wrong clock. The series reads them only when their time has come. Correct the dates, or filter the rows out."),
+    FUTURE_WATERMARK(
+            "An earlier release let future-dated rows move the series' watermark into the future, which hid all later rows. The series went back to its previous watermark, so this run may repeat some rows. There is nothing to do."),
+    REWRITTEN_PARTITIONS(
+            "A partition's files were replaced after a run had read them, as by compaction. The partition is skipped, because it repeats rows. Add new rows as further files or as a new partition."),
+    REWRITTEN_TABLE_FILES(
+            "A table has removed files that a run had read, so its new files may repeat their rows, as after a compaction or an update. Detect a table's new rows by a column instead, in a new series."),
+
+    // Models and inference
+    UNFINISHED_RUN(
+            "A model is named by a run that has not finished, so an intermediate checkpoint is used, which that run may later prune. Wait for the run or resume it. To use a checkpoint on purpose, name its model's folder, such as `RUN/checkpoints/step-000050/policy`."),
+    UNREAD_WEIGHTS(
+            "The model's folder has weights files that are not loaded, so what they hold is missing from the model. If they are the ones you meant, name their folder as the model; otherwise move them away. See [weight files](../guides/models.md#weight-files)."),
+    UNUSED_TENSORS(
+            "A weights file has tensors that the model does not use, such as another head or a vision encoder's adapter. They are neither loaded nor exported. If you need them, check that `config.json` belongs to these weights."),
+    IGNORED_GENERATION_SETTINGS(
+            "The model's `generation_config.json` has settings that Waggle does not apply, so its completions can differ from those of transformers. Pass `stop_strings` as `stop`; the others have no equivalent. See [generation settings](../guides/models.md#generation-settings)."),
+    INCOMPLETE_CACHED_MODEL(
+            "The Hugging Face cache lacks, or may lack, small files of the model, such as its chat template or stop tokens, and the Hub cannot be reached. Run the command in the message with network access."),
+    CUSTOM_MODEL_CODE(
+            "The model's `auto_map` names Python code, which Waggle never runs; it uses the standard architecture and tokenizer instead. If the code changes either, the outputs are wrong: compare `waggle logprobs` with transformers, and [add the architecture](../guides/models.md#adding-an-architecture) if they differ."),
+    UNREAD_CHAT_TEMPLATE(
+            "The model's `chat_template.json`, which only `AutoProcessor` reads, differs from the tokenizer's template. To use it, save its text as `chat_template.jinja`; otherwise remove the file."),
+    SPECIAL_TOKENS_NOT_SPLIT(
+            "The tokenizer sets `split_special_tokens`, so transformers tokenizes special tokens as ordinary text, and Waggle does not. Remove the key from `tokenizer_config.json` to get the same tokens in both."),
+    ADAPTER_TOKENIZER(
+            "An adapter's tokenizer or chat template differs from its base model's. The adapter's is used, since it was trained with it. To use the base's, remove the tokenizer files from the adapter's folder."),
+    ADAPTER_MODULE_SCALE(
+            "A module of an adapter has its own LoRA scale, which is multiplied into its B matrix. The outputs equal PEFT's, but further training takes steps of another size there."),
+    UNKNOWN_LORA_TARGETS(
+            "Some LoRA targets match no linear layer, or some `modules-to-save` no module, and are skipped. Check their spelling against the [model's modules](../guides/models.md#lora-targets)."),
+    UNPAIRED_EXPERT_TARGETS(
+            "LoRA adapts only one of the experts' `gate_proj` and `up_proj`, which PEFT fuses, so PEFT cannot load the adapter. Target both or neither, or merge it with `waggle export`."),
+    STACKED_EXPERT_TARGETS(
+            "LoRA adapts routed experts that PEFT does not treat as modules, so PEFT loads the adapter without them. Merge it with `waggle export`, or [leave those experts out](../guides/models.md#lora-targets)."),
+    MERGE_ROUNDING(
+            "Merging an adapter in a 16-bit dtype rounded away much of what it learned. Save only the adapter, or save and load the model in float32."),
+    ADAPTER_BASE_OVERWRITTEN(
+            "A merged model replaced the adapter's base model. Load that folder from now on: the adapter's folder would apply the adapter twice."),
+    REWARD_MODEL_SCORED_TOKEN(
+            "The reward model scores the token that ends the completion, whereas transformers scores the last token. There, remove what the chat template appends after the end of the turn."),
+    SCORING_CONTEXT_TOO_SHORT(
+            "A prompt and its completion may not fit the context of a reward model or LLM judge, and the reward fails on those that do not. Lower `max-tokens`, or use a model with a longer context."),
+    SHARED_REWARD_HEADS(
+            "A query selects pairs by the disagreement among one reward model's heads, which is a poor measure of uncertainty. Score with an `ensemble` of separately trained models."),
+    SAFETY_CHECKER_SKIPPED(
+            "The diffusion model has a safety checker, which is neither run nor exported. Filter the images yourself if you need one."),
+    DIFFUSION_CONFIG_OVERRIDDEN(
+            "A value in a diffusion model's configuration is outdated or has no effect, and is treated as in diffusers. Correct the file to remove the warning."),
+    SCHEDULER_REPLACED(
+            "The diffusion model's scheduler is replaced by DDIM on the same noise schedule. Set DDIM in diffusers too, to get the same images there."),
+    DDPM_NEEDS_MANY_STEPS(
+            "The model's DDPM scheduler leaves noise in an image unless it takes hundreds of steps. Sample at temperature 0, which uses DDIM, or raise `max-tokens`."),
+    DISTILLED_DIFFUSION_MODEL(
+            "The model is distilled for few steps and little guidance, and a denoising loss undoes that. Sample with 2 to 8 steps, and avoid `sft`, `raft` and `rpo`."),
+    WEIGHT_VARIANTS(
+            "A diffusion model has only variants of some weights, such as `fp16`, so those are read. Download the files without a variant for full precision."),
+    MULTI_VECTOR_EMBEDDING(
+            "A textual inversion has several vectors, and prompts are not expanded to them. Write all its tokens in the prompt."),
+    CHAT_MODEL_WITHOUT_CHAT(
+            "A chat model got a prompt without its template, and wrote nothing. Pass the prompt with `--chat`."),
+    ENVIRONMENT_NOT_USED(
+            "The model was trained in an environment, but this command samples a single turn. Pass `--environment` to run that environment's code."),
+    UNPLAYED_ACTIONS(
+            "The episode ended before `waggle play` had taken all the given actions. Read the last observation to see why."),
+    REWARDS_NOT_SHOWN(
+            "`waggle play` could not read the recipe's rewards, so it plays without them. Correct the error in the message to see them."),
+    REPEATED_SEEDS(
+            "Rows with the same prompt and seed get the same samples. Set `n` for several samples of a row, or `seed_column` to a column that tells the rows apart."),
+    PROMPT_COLUMNS_ADDED(
+            "Batch inference adds columns such as a context to the prompts, as training on this table would. Drop or rename a column to leave it out."),
+    PROMPT_COLUMNS_OMITTED(
+            "Batch inference leaves a column out of the prompts, because the model was trained without it. Join it to the prompt's column to include it."),
+    AMBIGUOUS_SCORED_COLUMN(
+            "`score` reads the column `answer`, although training would read another. Name the column with `reply=`."),
+    SKIPPED_INFERENCE_FILES(
+            "The folder given for batch inference has data files that are not read, such as a test split. Pass a file's path to read it."),
+    HELD_OUT_NOT_CURATED(
+            "`waggle curate` writes only the training split. Keep using the original held-out split, or curate its file separately."),
+
+    // Rewards and training
+    CONSTANT_REWARD(
+            "A reward channel gave every completion the same score for several steps, so it teaches nothing. Read the completions that the run printed after its first step, and try them with `waggle reward`. If the reward reads them correctly, the task is too hard or too easy for the model."),
+    REWARDED_TRUNCATION(
+            "A verifier gives its full score to many completions that were cut off at the length limit, so the model is rewarded for not stopping. Raise `max-tokens`, set a stop string, gate the reward on `finished`, or use the advantage `mask-truncated`."),
+    REMOVED_SPECIAL_TOKENS(
+            "The model writes special tokens inside its completions, and decoding removes them before the rewards see the text. If a reward looks for them, or needs them to tell the answer from the reasoning, set `special` to `false` for them in the model's `tokenizer.json` and `tokenizer_config.json`, or read `completion_ids` in the reward."),
+    CLOSING_TAG_CUT(
+            "A stop string such as `</answer>` is cut from the text that rewards receive, and a reward paid no completion of the first step. If it looks for the closing tag, remove the stop string, or let it accept the open tag."),
+    ALL_TRUNCATED(
+            "No completion or episode of a step ended by itself. Raise `max-tokens` or the episode's limits, or teach the model to stop with SFT."),
+    EQUAL_REWARDS(
+            "The completions of each prompt all got the same reward, so none has an advantage. Use easier or harder prompts, or larger groups."),
+    NOTHING_SELECTED(
+            "The selector rejected every completion of a step, which therefore made no update. Check that the rewards can meet its conditions."),
+    DROPPED_COMPLETIONS(
+            "Completions were left out of training because a reward failed on them or none applied. The rollouts table has the reasons in `extra['reward_failure']`."),
+    DROPPED_EVALUATION_COMPLETIONS(
+            "An evaluator left out completions on which a reward failed, so its score may be biased. Set `failed-rewards: stop` to see the error."),
+    SKIPPED_VALIDATION_ROWS(
+            "The validation loss leaves out held-out rows that the phase could not train on, because they are incomplete or too long."),
+    ZERO_GRADIENT(
+            "The loss and the gradient are both 0, so the model does not learn. Check the advantage, the objective and the loss mask."),
+    GRADIENT_EXPLOSION(
+            "The gradient norm is not finite, or far above its recent median. Lower the learning rate or `clip-norm`, and check the rewards for extreme values."),
+    ENTROPY_COLLAPSE(
+            "The completions lost their diversity before the task was solved. Lower the learning rate, add a KL penalty or raise the temperature."),
+    OVERFITTING(
+            "The validation loss rises while the training loss falls. Train for fewer steps, add data, or keep the best checkpoint with `checkpoints.best: loss`."),
+    INACTIVE_COMPONENT(
+            "A metric shows that a component of the method has no effect. The message names the metric and the setting to change."),
+    FAILING_TOOL(
+            "Nearly all recent calls of a tool failed or were malformed, so the policy trains on error messages. Read the calls in the view `turns`, or try the tool with `waggle play`."),
+    CONSTANT_TOOL(
+            "A tool gave the same result to nearly all calls, whatever their arguments. Unless it only confirms an action, it probably returns an error as a normal result."),
+    TRUNCATED_OBSERVATIONS(
+            "Results of tools or of the environment were cut. Raise `episodes.max-observation-tokens` and `max-tokens`, or return shorter results."),
+    TRL_REASONING_IN_CONTENT(
+            "A reward function gets the reasoning inside a message's content, where TRL separates it. Set `rewards.NAME.messages: trl`."),
+    TRL_LIST_RESULTS(
+            "A reward function gets a tool's list as text, where TRL passes the list. Set `rewards.NAME.messages: trl`."),
+    TRL_CALL_ORDER(
+            "Tools ran in the order of their calls, where TRL runs async tools last. Set `environment.async-calls: last`."),
+    TRL_MODULE_STATE(
+            "A tool changes a global variable, of which each worker process has a copy. Keep the state in an environment class, or set `environment.workers: 1`."),
+    REWARD_KEEPS_STATE(
+            "A reward function on the executors changes a variable, such as a list or a counter. Each executor has its own copy, which the script never sees and a resumed run starts anew. Run it [in the script](../guides/rewards.md#in-the-script), or record values with `log_extra`."),
+    TRL_MALFORMED_CALLS(
+            "An episode went on after a malformed tool call, where TRL ends it. Set `episodes.malformed-calls: end`."),
+    TRL_CONTROL_TOKENS(
+            "An observation or an episode's prompt contains the text of a control token. Waggle encodes it as ordinary text, and TRL as the token. Remove it at its source."),
+    TRL_MAX_TURNS(
+            "An episode was still calling tools at `episodes.max-turns`, where TRL has no limit by default. Raise the limit."),
+    TRACKER_FAILURE(
+            "An experiment tracker did not receive some of the run's events. Training is not affected, and the message says how to send them later."),
+
+    // Recipes, hardware and storage
+    NO_UPDATE(
+            "A training phase did not change the model: it selected no completion, or its gradient or learning rate was always 0. Look at the rewards in the report, and at the warm-up of a short run."),
+    NO_KL_PENALTY(
+            "A phase optimizes a reward model or an LLM judge without a KL penalty, so the policy may exploit its errors. Set `kl-coefficient`, and evaluate with another reward."),
+    GUIDED_SAMPLING(
+            "The sampler selects or steers completions, so the policy gradient is biased. Use the plain sampler, or a method that imitates the completions, such as RAFT."),
+    REWARD_SKIPPED(
+            "A reward needs a ground truth or tests that some or all rows lack, and does not score them. Name their column in `task.columns`, as `answer` or `tests`."),
+    REWARD_NOT_LOADED(
+            "A Python reward could not be loaded ahead of time. The run fails when it needs the reward, unless the executors have what is missing by then."),
+    REFERENCE_QUERIES(
+            "Some ground-truth SQL queries fail, return nothing or choose among tied rows. `waggle check` lists them; fix or remove those problems."),
+    REPLACED_COMPONENT(
+            "A plugin defines a component under the name of another one, and replaces it. Rename yours if that is not intended."),
+    PYTORCH_PATH_OVERRIDES_INSTALL(
+            "`PYTORCH_LIBRARY_PATH` names another PyTorch than the one that was just installed, and takes precedence. Unset it to use the new one."),
+    ENVIRONMENT_IGNORES_SEED(
+            "The environment opened one problem in two ways with the same seed, so a group's episodes are not comparable. Take all its randomness from the seed."),
+    NO_TOOL_FORMAT(
+            "The chat template has no tool format that Waggle can parse, so tools are described in the system prompt. Prefer a model that was trained to call tools, or start with SFT on such calls."),
+    OPENING_TOO_LONG(
+            "An episode's first prompt exceeds the limit, so the episode will fail. Raise `episodes.max-prompt-tokens`, or shorten the prompt and the tools' descriptions."),
+    TRIAL_EPISODES_FAILED("Some of the episodes that `waggle check` played failed. `waggle play` shows one in full."),
+    MEMORY_SHORTAGE(
+            "The run's upper estimate exceeds the heap, the off-heap memory or the GPU's memory. The message lists the changes that would make it fit."),
+    DISK_SHORTAGE(
+            "The gradients that an executor shuffles may not fit in Spark's local folders. A full disk fails the run, and Kubernetes evicts a pod that exceeds its limit. See [capacity planning](../deploy/capacity-planning.md#local-disk)."),
+    MEMORY_NOT_PLANNED(
+            "A model of the recipe could not be read, so memory was not estimated. This is harmless if only finished phases use that model."),
+    IDLE_EXECUTORS(
+            "The run has fewer lanes than the cluster has executors or GPUs, so some of them compute nothing. Leave `engine.lanes` and `engine.rollout-lanes` out of the recipe, and they [follow the cluster](../deploy/cluster.md#cluster-size)."),
+    GPU_UNUSED(
+            "A GPU is present, but the run computes on CPUs. The message gives the reason; see [GPUs](../deploy/gpu.md)."),
+    NONDETERMINISTIC_GPU(
+            "This model's gradients on a GPU are not bitwise reproducible, so a retried or resumed step can give slightly different weights."),
+    TOO_FEW_TASK_SLOTS(
+            "Sampling and training are meant to overlap, but Spark cannot run all their lanes at once. Add cores, or use fewer lanes."),
+    VLLM_UNAVAILABLE(
+            "`waggle check` could not use a vLLM server. Start it before you train; see [vLLM](../deploy/vllm.md)."),
+    NON_ATOMIC_STORAGE(
+            "The run folder's file system cannot replace a file atomically, so a crash during a write can lose that file. Prefer a file system that can."),
+    WEAK_LEASE(
+            "The run folder's file system cannot create a file exclusively, so two drivers could both write to the run. Start only one at a time."),
+    DAMAGED_CHECKPOINT(
+            "A checkpoint is incomplete or fails its checksums, so the run resumes from an earlier one. The result is the same, but check the storage if it happens again."),
+    LOST_STATE(
+            "Executors were lost with all replicas of some training state, so the run repeats the steps since its latest checkpoint. The result is the same. To lose less time, set `engine.state-replicas: 2` or save checkpoints more often."),
+
+    // Resuming
+    CHANGED_DATA_IGNORED(
+            "A dataset now has other rows than when the run started. A resumed run always continues with its snapshot. To train on the new rows, start another run, from this run's model if you like."),
+    CHANGED_CODE_IGNORED(
+            "A reward, a tool or an environment was edited or replaced after the run stored its code. A resumed run continues with the stored code. To use the new code, pass it to `waggle.resume`, or its file to `waggle train --resume RUN --reward`."),
+    CHANGED_CODE_USED(
+            "A function of a `waggle.trl` trainer, or a reward that runs in the script, was edited after the run started. The run continues with the new code, and records from which step. To train on one reward throughout, restore it or start another run."),
+    CHANGED_MODEL_IGNORED(
+            "A script resumes a run that started from another model than the one that it now passes. The run continues from its own checkpoint. To train the other model, do not resume."),
+    RESUMED_WITHOUT_COMPARISON(
+            "A resumed run uses its stored data and code, but could not check whether yours are still the same: an earlier release started it, the rows are passed in another form, or they cannot be read now. If you have changed them, start another run."),
+
+    // Python and Spark ML programs
+    SETTING_WITHOUT_EFFECT(
+            "A keyword, a config field or an environment variable does nothing in Waggle. [The table of fields](trl-fields.md#without-effect) says why. Remove it."),
+    DROPOUT_NOT_APPLIED(
+            "The model's config asks for dropout, but Waggle has only LoRA's; or a resumed run began without that. Set the rate to 0, and watch the validation loss for overfitting."),
+    ROUTER_LOSS_NOT_APPLIED(
+            "The model's config has a load-balancing loss for its experts, which TRL would add and Waggle does not. Set `router_aux_loss_coef=0` to accept that."),
+    SCORE_HEAD_TRAINED(
+            "A reward model's head is trained with its adapter, although this `LoraConfig` would leave it frozen in PEFT. Set `task_type=\"SEQ_CLS\"` or `modules_to_save=[\"score\"]`."),
+    VISION_TOWER_FROZEN(
+            "TRL would train the vision tower or its connector, which Waggle keeps frozen. To get the same model from both, freeze them in the model object, or name only the decoder's modules in `target_modules`."),
+    IMAGE_TOKENS_NOT_TRAINED(
+            "TRL's SFT would also train the model to predict the tokens that stand for an image. Waggle leaves them out of the loss, as most collators for images do. Train on the answers alone, with the columns `prompt` and `completion` or `assistant_only_loss`."),
+    UNSLOTH_DEFAULTS_DIFFER(
+            "The script imports Unsloth, which replaces defaults of TRL's configs, and `waggle.trl` keeps TRL's. Set the fields that the warning names, to either value. See [porting from Unsloth](../guides/trl.md#porting-from-unsloth)."),
+    DEVICES_INFERRED(
+            "One device's batch does not divide into groups, so the script was written for several GPUs, and Waggle assumes the fewest that fit. Set `num_devices` to the number that it was written for."),
+    OPTIMIZER_RESET(
+            "A second `train()` starts from the trained weights with a new optimizer, whereas TRL keeps its moments. To keep them, lengthen the run and pass `resume_from_checkpoint=True`."),
+    RANDOM_TRANSFORM(
+            "The dataset's transform gives other rows each time, but a run reads them once, so every epoch sees the same ones. Repeat the dataset before the transform, and train for one epoch."),
+    FORMATTING_FUNC_UNUSED(
+            "As in TRL, another column takes precedence over the text that `formatting_func` returns. Rename or remove that column."),
+    LEFT_PADDING_ATTENDED(
+            "A collator's `attention_mask` hides tokens that Waggle cannot remove, so the model attends to them: left padding with labels, or tokens inside a row. Set the labels of padding to -100, and hide only padding."),
+    PADDING_TRAINED(
+            "Tokenized rows have padding whose labels are not -100, so the model learns to write it, as in TRL. Tokenize without padding, or mask those labels."),
+    RESPONSE_TEMPLATE_NOT_FOUND(
+            "`DataCollatorForCompletionOnlyLM` did not find a template in some rows, so they are not trained on. Raise `max_length` if truncation removed it, or pass the token ids that it has within a row."),
+    TEMPLATE_TOKENS_NOT_ADDED(
+            "The template of `chat_template_path` uses added tokens that the model lacks, so they are split into ordinary tokens. To add them, pass the model and tokenizer that `trl.clone_chat_template` returns."),
+    SECOND_BOS(
+            "Rows start with two BOS tokens, as in current TRL, because rendered text has one and the tokenizer adds another. Pass messages instead of rendered text, or remove the token from the text."),
+    GLOBALS_NOT_SENT(
+            "A function evaluates code with `eval` or `exec`, and some global variables were not sent to the executors with it. If that code needs one, name it in the function."),
+    CALLBACK_EVENT_NOT_DELIVERED(
+            "A callback has a method for an event that happens only on the executors, and is never called. Use `on_step_end` or `on_evaluate`."),
+    CALLBACK_HOLDS_MODEL(
+            "A callback or a reward changed or froze weights of the model object. That object is a copy, so training does not see the change. Make it before `train()`."),
+    CALLBACK_STATE_UNUSED(
+            "The checkpoint has the state of a callback that the resuming trainer lacks. Pass that callback again if it is still needed."),
+    TRACKER_SKIPPED(
+            "`report_to` names a tracker that Waggle does not support. Use `wandb`, `tensorboard` or `mlflow`, or forward the entries from a callback's `on_log`."),
+    SAVING_WILL_FAIL(
+            "Training can start, but `save_model()` would then fail: transformers refuses to save the tokenizer or the generation config, or `output_dir` holds the adapter's base model. Correct that before a long run."),
+    TRAINING_UNFINISHED(
+            "Training failed or was interrupted, and the trainer now holds the latest checkpoint. Save it, or continue with `resume_from_checkpoint=True`."),
+    CHECKPOINT_NOT_REPLACED(
+            "A `checkpoint-N` folder was not written, because it is the model that this training started from. The run folder has the new checkpoint. Use another `output_dir` to get both."),
+    CHECKPOINT_UPLOAD_FAILED(
+            "A checkpoint could not be pushed to the Hub. It is still in `output_dir`; check the token and the connection, and call `push_to_hub` later."),
+    ADAPTER_NEEDS_CHANGED_BASE(
+            "The adapter was trained on a model that the script changed in memory, and works only with the copy of it in `inputs/`. Keep that folder, or save the merged model."),
+    EARLIER_WEIGHTS_MOVED(
+            "The folder held weights of another model, which transformers would have loaded with or instead of the new ones. They were moved to a subfolder, which you can delete."),
+    SAVED_CODE_NOT_LOADED(
+            "A saved `PolicyModel` or `RewardEvaluator` named an environment or a reward, which loading leaves out because it can run code. Set it again if you trust it."),
+    MODEL_BACKUP_FAILED(
+            "A loaded model could not be backed up in `java.io.tmpdir`. Inference works, but do not save a pipeline over the path that it was loaded from. Free some space there.");
+
+    private static final Set<WarningKind> FAULTS = EnumSet.of(
+            TABLE_READ_AS_FILES,
+            TABLE_VERSION_GUESSED,
+            LATE_ROWS,
+            UNDATED_ROWS,
+            FUTURE_DATED_DATA,
+            FUTURE_WATERMARK,
+            REWRITTEN_PARTITIONS,
+            REWRITTEN_TABLE_FILES,
+            NO_UPDATE,
+            VLLM_UNAVAILABLE,
+            DAMAGED_CHECKPOINT,
+            LOST_STATE);
+
+    private final String explanation;
+
+    WarningKind(String explanation) {
+        this.explanation = explanation;
+    }
+
+    /** Finds a kind by its stable name. */
+    public static Optional<WarningKind> named(String name) {
+        return Arrays.stream(values()).filter(kind -> kind.id().equals(name)).findAny();
+    }
+
+    /** Returns the stable names of all kinds. */
+    public static Set<String> names() {
+        return Arrays.stream(values()).map(WarningKind::id).collect(Collectors.toSet());
+    }
 
     /** Returns what the warning means and what to do, as Markdown for the troubleshooting page. */
-    String explanation();
+    public String explanation() {
+        return explanation;
+    }
 
     /** Returns whether the warning is printed after {@code warning:} instead of {@code hint:}. */
-    default boolean isFault() {
-        return false;
+    public boolean isFault() {
+        return FAULTS.contains(this);
     }
 
     /** Returns the stable name, such as {@code unread-columns}. */
-    default String id() {
+    public String id() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     /** Creates a warning of this kind. */
-    default Warning of(String message) {
+    public Warning of(String message) {
         return new Warning(id(), message);
     }
 
     /** Creates a warning of this kind from a check that returns the empty string if it finds nothing. */
-    default Optional<Warning> ifAny(String message) {
+    public Optional<Warning> ifAny(String message) {
         return message.isEmpty() ? Optional.empty() : Optional.of(of(message));
     }
 }

@@ -23,8 +23,8 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Task;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Log;
-import org.waggle.common.warning.ResumeWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.dataset.format.Fingerprint;
 import org.waggle.driver.dataset.incremental.Watermark;
 import org.waggle.driver.dataset.scan.ScanProgress;
@@ -79,7 +79,7 @@ public record ChangedData(JavaSparkContext spark, RunFolder run, Log log) {
             if (e.kind() == FailureKind.STOPPED) {
                 throw e;
             }
-            return List.of(ResumeWarning.RESUMED_WITHOUT_COMPARISON.of(
+            return List.of(WarningKind.RESUMED_WITHOUT_COMPARISON.of(
                     "%s may have changed, and cannot be read now. Resuming continues with the rows that %s stored. %s"
                             .formatted(Table.described(rows.path()), Storage.shown(run.root()), e.marked())));
         }
@@ -175,7 +175,7 @@ public record ChangedData(JavaSparkContext spark, RunFolder run, Log log) {
         String change = before.rows() == now.rows()
                 ? "as many rows, but other ones"
                 : "%,d usable rows instead of %,d".formatted(now.rows(), before.rows());
-        return ResumeWarning.CHANGED_DATA_IGNORED.of(
+        return WarningKind.CHANGED_DATA_IGNORED.of(
                 ("%s has changed since %s started: it gives %s. Resuming continues with the stored rows"
                                 + " (to use the new ones, start a run in another folder)")
                         .formatted(data, Storage.shown(run.root()), change));

@@ -12,8 +12,6 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.storage.ExclusiveCreate;
 import org.waggle.common.storage.Storage;
-import org.waggle.common.warning.ResumeWarning;
-import org.waggle.common.warning.SetupWarning;
 import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.observe.metrics.NumberText;
 import org.waggle.driver.observe.progress.RunConsole;
@@ -49,16 +47,16 @@ record StartupSummary(JavaSparkContext spark, Recipe recipe, RunFolder folder, S
         printPlacement(session, finished);
         checkEnvironment(session.context(), finished);
         showExamples(session, finished);
-        warn(SetupWarning.TOO_FEW_TASK_SLOTS, ServerLimits.slotsHint(session.context()));
+        warn(WarningKind.TOO_FEW_TASK_SLOTS, ServerLimits.slotsHint(session.context()));
         RecipeWarnings.report(session.context().recipe(), session.models(), console);
-        new StoredCode(storage, folder).hints(recipe).forEach(edit -> warn(ResumeWarning.CHANGED_CODE_IGNORED, edit));
+        new StoredCode(storage, folder).hints(recipe).forEach(edit -> warn(WarningKind.CHANGED_CODE_IGNORED, edit));
         if (finished == 0) {
             new JudgePlan(recipe, storage).hints().forEach(console::warn);
         }
         if (finished < recipe.totalSteps()) {
             CpuStage.report(session.context(), sampling(session), console);
         }
-        warn(SetupWarning.NONDETERMINISTIC_GPU, DeterminismStage.onExecutor(session.context()));
+        warn(WarningKind.NONDETERMINISTIC_GPU, DeterminismStage.onExecutor(session.context()));
     }
 
     private void checkEnvironment(RunContext context, int finished) {
@@ -98,9 +96,9 @@ record StartupSummary(JavaSparkContext spark, Recipe recipe, RunFolder folder, S
             new LaneSpread(recipe, spark.getConf(), executors).report(console, finished);
         }
         storage.replace(folder.placement(), message.getBytes(StandardCharsets.UTF_8));
-        warn(SetupWarning.NON_ATOMIC_STORAGE, storage.weakness(folder.root()));
+        warn(WarningKind.NON_ATOMIC_STORAGE, storage.weakness(folder.root()));
         warn(
-                SetupWarning.WEAK_LEASE,
+                WarningKind.WEAK_LEASE,
                 ExclusiveCreate.weakness(storage, folder.lease())
                         .map(weakness -> weakness + "; " + ExclusiveCreate.REMEDY)
                         .orElse(""));

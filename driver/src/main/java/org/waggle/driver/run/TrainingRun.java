@@ -21,7 +21,7 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.RunEnd;
 import org.waggle.common.storage.JsonLinesLog;
 import org.waggle.common.storage.Storage;
-import org.waggle.common.warning.SetupWarning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.dataset.tables.ReferenceCheck;
 import org.waggle.driver.observe.LatestMetrics;
 import org.waggle.driver.observe.ResidentMemory;
@@ -238,7 +238,7 @@ public final class TrainingRun {
         try (Session session = session(part.recipe())) {
             RunCheckpoints checkpoints =
                     new RunCheckpoints(session.context(), folder, storage, session.checkpoint(), lease, lasting);
-            Manifest manifest = store.latestIntact(damage -> console.warn(SetupWarning.DAMAGED_CHECKPOINT.of(damage)))
+            Manifest manifest = store.latestIntact(damage -> console.warn(WarningKind.DAMAGED_CHECKPOINT.of(damage)))
                     .orElse(null);
             int finished = manifest == null ? 0 : manifest.step();
             requireSteps(finished);
@@ -293,7 +293,7 @@ public final class TrainingRun {
         console.note(begunAfter < 0 ? copies : "");
         Recipe opened = RunData.opened(spark, own, folder, console);
         ReferenceCheck.warnings(opened, storage, folder).stream()
-                .map(SetupWarning.REFERENCE_QUERIES::of)
+                .map(WarningKind.REFERENCE_QUERIES::of)
                 .forEach(console::warn);
         return Session.open(spark, opened, models, stop, stateStorage, new RunCode(spark, recipe, stored))
                 .reusing(placement.reuse())

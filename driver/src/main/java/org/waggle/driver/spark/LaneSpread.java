@@ -8,8 +8,8 @@ import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.RolloutsRecipe;
 import org.waggle.common.warning.Log;
-import org.waggle.common.warning.SetupWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 
 /** Compares a run's lanes with the executors and GPUs of a cluster. */
 public record LaneSpread(Recipe recipe, SparkConf conf, int executors) {
@@ -36,7 +36,7 @@ public record LaneSpread(Recipe recipe, SparkConf conf, int executors) {
 
     /** Returns a warning if executors or GPUs would be idle. */
     public Optional<Warning> hint() {
-        return advice().map(advice -> SetupWarning.IDLE_EXECUTORS.of("the lanes use only %d of %s; %s"
+        return advice().map(advice -> WarningKind.IDLE_EXECUTORS.of("the lanes use only %d of %s; %s"
                 .formatted(busyDevices(), counted(devices(), gpus() == 0 ? "executor" : "GPU"), advice)));
     }
 

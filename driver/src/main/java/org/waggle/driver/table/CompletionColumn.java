@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.warning.ModelWarning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.table.TableColumns.Resolved;
 import org.waggle.executor.inference.InferenceModel;
 import org.waggle.executor.task.RowTask;
@@ -67,7 +67,7 @@ record CompletionColumn(TableInputs inputs, String path) {
                 .or(() -> Optional.of(inputs.prompt()).filter(column -> RowTask.isPlainText(roles)));
         if (inputs.table().has(RowTask.ANSWER)) {
             trained.filter(column -> !inputs.table().areSame(column, RowTask.ANSWER))
-                    .ifPresent(column -> InferenceHints.print(ModelWarning.AMBIGUOUS_SCORED_COLUMN.of(
+                    .ifPresent(column -> InferenceHints.print(WarningKind.AMBIGUOUS_SCORED_COLUMN.of(
                             "the column answer is scored, but training would read %s (name one with reply=)"
                                     .formatted(column))));
             return RowTask.ANSWER;

@@ -7,8 +7,8 @@ import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Log;
-import org.waggle.common.warning.ResumeWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.dataset.ChangedData;
 import org.waggle.driver.run.Resumption;
 import org.waggle.driver.spark.HadoopSettings;
@@ -20,7 +20,7 @@ record ExistingRun(JavaSparkContext spark, RunFolder folder) {
         List<Warning> ignored = new ArrayList<>(new ChangedData(spark, folder, progress).warnings(wanted));
         Recipe stored = new Resumption(HadoopSettings.storage(spark), folder, List.of()).recipe();
         if (!stored.rewards().keySet().equals(wanted.rewards().keySet())) {
-            ignored.add(ResumeWarning.CHANGED_CODE_IGNORED.of(
+            ignored.add(WarningKind.CHANGED_CODE_IGNORED.of(
                     ("the rewards were %s when %s started, and are now %s. Resuming continues with the former (to use"
                                     + " the latter, choose another run folder)")
                             .formatted(

@@ -13,7 +13,7 @@ import org.apache.spark.sql.SparkSession;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
-import org.waggle.common.warning.ModelWarning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.dataset.reader.RowDecoder;
 import org.waggle.driver.dataset.reader.RowLocation;
 import org.waggle.driver.dataset.schema.BadRow;
@@ -55,7 +55,7 @@ public final class FileRows {
         FileSummary.of(storage, task(Map.of(RowTask.PROMPT, RowTask.PROMPT)), files, List.of(), false)
                 .skipped()
                 .forEach(line -> InferenceHints.print(
-                        ModelWarning.SKIPPED_INFERENCE_FILES.of(line + "; pass the path of a file to read it")));
+                        WarningKind.SKIPPED_INFERENCE_FILES.of(line + "; pass the path of a file to read it")));
     }
 
     /** Whether the files declare the types of their columns, so that {@link #table} can read them. */

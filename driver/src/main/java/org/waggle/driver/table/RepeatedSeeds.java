@@ -4,7 +4,7 @@ import java.util.HashMap;
 import org.apache.spark.SparkContext;
 import org.apache.spark.TaskContext;
 import org.apache.spark.util.AccumulatorV2;
-import org.waggle.common.warning.ModelWarning;
+import org.waggle.common.warning.WarningKind;
 
 /**
  * Prints a hint, once, if two rows of a table have the same seed. It is an accumulator in the generation job, because a
@@ -59,7 +59,7 @@ final class RepeatedSeeds extends AccumulatorV2<Long, Boolean> {
         }
         if (isFound) {
             rows.clear();
-            InferenceHints.print(ModelWarning.REPEATED_SEEDS.of(
+            InferenceHints.print(WarningKind.REPEATED_SEEDS.of(
                     "some rows have the same prompt and seed, so their samples are not independent (set n for"
                             + " several samples of each row, or seed_column, in Spark ML seedCol, to a column that tells the"
                             + " rows apart)"));

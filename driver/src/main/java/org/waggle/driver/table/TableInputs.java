@@ -19,7 +19,7 @@ import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.StructType;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
-import org.waggle.common.warning.ModelWarning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.dataset.format.InferenceRows;
 import org.waggle.driver.dataset.image.ImageRows;
 import org.waggle.driver.dataset.reader.RowDecoder;
@@ -149,12 +149,12 @@ record TableInputs(TableColumns table, InferenceModel model, Map<String, String>
      * on this table would add them.
      */
     void printHints() {
-        imageHint().map(ModelWarning.PROMPT_COLUMNS_OMITTED::of).ifPresent(InferenceHints::print);
+        imageHint().map(WarningKind.PROMPT_COLUMNS_OMITTED::of).ifPresent(InferenceHints::print);
         List<String> added = extending(roles).stream()
                 .filter(column -> model.columns().values().stream().noneMatch(known -> table.areSame(known, column)))
                 .toList();
         if (!added.isEmpty()) {
-            InferenceHints.print(ModelWarning.PROMPT_COLUMNS_ADDED.of(
+            InferenceHints.print(WarningKind.PROMPT_COLUMNS_ADDED.of(
                     "the prompts include %s, as in training on this table (drop or rename a column to omit it)"
                             .formatted(String.join(", ", added))));
         }
@@ -166,7 +166,7 @@ record TableInputs(TableColumns table, InferenceModel model, Map<String, String>
                         .noneMatch(read -> table.areSame(read, column)))
                 .toList();
         if (!omitted.isEmpty()) {
-            InferenceHints.print(ModelWarning.PROMPT_COLUMNS_OMITTED.of(
+            InferenceHints.print(WarningKind.PROMPT_COLUMNS_OMITTED.of(
                     "the prompts omit %s, which the model was not trained with (join it to %s to include it)"
                             .formatted(String.join(", ", omitted), prompt())));
         }

@@ -22,8 +22,8 @@ import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.storage.UserEnvironment;
-import org.waggle.common.warning.ModelWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.engine.AdapterLayout;
 import org.waggle.executor.engine.ModelShape;
@@ -120,7 +120,7 @@ record AdapterFolder(Storage storage, Path folder, String baseRevision) {
      */
     private Optional<Warning> unusedWeightsHint(AdapterConfig adapter) {
         return WeightFiles.exist(storage, new Path(folder, WeightFiles.MODEL))
-                ? Optional.of(ModelWarning.UNREAD_WEIGHTS.of(
+                ? Optional.of(WarningKind.UNREAD_WEIGHTS.of(
                         "%s holds both an adapter and full weights; the adapter is applied to %s, and those weights are not used (to use them, move the adapter's files to another folder)"
                                 .formatted(Storage.shown(folder), adapter.base())))
                 : Optional.empty();

@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Json;
-import org.waggle.common.warning.ModelWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.executor.hub.HubDownloader;
 import org.waggle.executor.hub.HubEnvironment;
 import org.waggle.executor.hub.HubId;
@@ -84,7 +84,7 @@ record OptionalHubFiles(HubEnvironment environment, HubId pinned) {
                         .formatted(String.join(" or ", files));
         return files.isEmpty()
                 ? Optional.empty()
-                : Optional.of(ModelWarning.INCOMPLETE_CACHED_MODEL.of(
+                : Optional.of(WarningKind.INCOMPLETE_CACHED_MODEL.of(
                         "the cached copy of %s %s (run: %s)".formatted(pinned, gap, command(files))));
     }
 

@@ -15,8 +15,8 @@ import org.apache.hadoop.fs.Path;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.storage.Storage;
-import org.waggle.common.warning.ModelWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.model.peft.AdapterConfig;
 import org.waggle.executor.model.storage.BaseFingerprint;
@@ -94,7 +94,7 @@ record OwnTokenizer(Path folder, Map<String, String> own, Map<String, String> ba
         }
         return others.isEmpty()
                 ? List.of()
-                : List.of(ModelWarning.ADAPTER_TOKENIZER.of(
+                : List.of(WarningKind.ADAPTER_TOKENIZER.of(
                         "the adapter %s has %s than its base model; using the adapter's tokenizer files"
                                 .formatted(Storage.shown(folder), String.join(", ", others))));
     }

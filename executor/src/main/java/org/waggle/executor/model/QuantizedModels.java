@@ -11,8 +11,8 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.recipe.Quantization;
 import org.waggle.common.storage.Storage;
-import org.waggle.common.warning.ScriptWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.model.fourbit.PackedTensor;
@@ -89,7 +89,7 @@ public final class QuantizedModels {
     }
 
     private static Model withWarning(Model model, Quantization wanted) {
-        Warning ignored = ScriptWarning.SETTING_WITHOUT_EFFECT.of(
+        Warning ignored = WarningKind.SETTING_WITHOUT_EFFECT.of(
                 "quantization %s has no effect: %s is stored in %s (remove the setting, or use the unquantized model)"
                         .formatted(
                                 wanted.key(), model.spec().name(), model.spec().quantization()));

@@ -18,7 +18,7 @@ import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.Quantization;
 import org.waggle.common.recipe.RolloutsRecipe;
 import org.waggle.common.warning.Log;
-import org.waggle.common.warning.SetupWarning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.executor.guard.Background;
 import org.waggle.executor.policy.ModelSpec;
 
@@ -61,7 +61,7 @@ public final class Fleet implements AutoCloseable {
                 .toList();
         all.stream()
                 .filter(server -> !server.isUsable())
-                .forEach(server -> log.warn(SetupWarning.VLLM_UNAVAILABLE.of(server.text())));
+                .forEach(server -> log.warn(WarningKind.VLLM_UNAVAILABLE.of(server.text())));
         return all.stream().filter(Description::isUsable).map(Description::text).toList();
     }
 

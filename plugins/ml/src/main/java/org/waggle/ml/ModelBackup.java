@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.storage.Storage;
-import org.waggle.common.warning.ScriptWarning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.model.export.ModelExport;
 
@@ -57,7 +57,7 @@ final class ModelBackup {
             return backup;
         } catch (IOException e) {
             backup.ifPresent(partial -> partial.deletion.clean());
-            LOG.warn(ScriptWarning.MODEL_BACKUP_FAILED
+            LOG.warn(WarningKind.MODEL_BACKUP_FAILED
                     .of(
                             "Cannot back up %s in java.io.tmpdir: %s. Saving a pipeline over that path would delete its weights"
                                     .formatted(model, e))

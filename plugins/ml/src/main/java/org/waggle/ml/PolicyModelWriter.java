@@ -17,7 +17,7 @@ import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.recipe.Quantization;
 import org.waggle.common.storage.LiteralPaths;
 import org.waggle.common.storage.Storage;
-import org.waggle.common.warning.ModelWarning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.table.InferenceHints;
 import org.waggle.driver.table.ModelWarnings;
@@ -79,7 +79,7 @@ final class PolicyModelWriter extends MLWriter {
         }
         replace(storage, target);
         if (replacesBase) {
-            InferenceHints.print(ModelWarning.ADAPTER_BASE_OVERWRITTEN.of(
+            InferenceHints.print(WarningKind.ADAPTER_BASE_OVERWRITTEN.of(
                     "%s was the adapter's base model, and now holds their merge; loading %s again would apply the adapter twice"
                             .formatted(Storage.shown(target), model.getOrDefault(model.source()))));
             model.readFrom(storage, target);

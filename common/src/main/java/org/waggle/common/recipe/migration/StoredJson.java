@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import org.waggle.common.storage.Json;
-import org.waggle.common.warning.DataWarning;
+import org.waggle.common.warning.WarningKind;
 
 /** The JSON files of runs, series and submissions, each with the values of the fields that a release did not write. */
 public enum StoredJson {
@@ -48,14 +48,14 @@ public enum StoredJson {
 
     /** Such a manifest's summary holds each warning as its printed line. */
     private static void separateWarnings(ObjectNode manifest) {
-        String prefix = DataWarning.EARLIER_DATA_HINT.of("").line();
+        String prefix = WarningKind.EARLIER_DATA_HINT.of("").line();
         JsonNode lines = manifest.path("summary");
         ArrayNode summary = manifest.putArray("summary");
         ArrayNode warnings = manifest.putArray("warnings");
         for (JsonNode line : lines) {
             if (line.asText().startsWith(prefix)) {
                 warnings.add(
-                        Json.tree(DataWarning.EARLIER_DATA_HINT.of(line.asText().substring(prefix.length()))));
+                        Json.tree(WarningKind.EARLIER_DATA_HINT.of(line.asText().substring(prefix.length()))));
             } else {
                 summary.add(line);
             }

@@ -18,7 +18,7 @@ import org.waggle.common.spi.Episode;
 import org.waggle.common.spi.Sampler;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Log;
-import org.waggle.common.warning.SetupWarning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.train.phase.PhaseExamples;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.guard.Guarded;
@@ -81,7 +81,7 @@ public record TrialEpisodes(OptionalInt count, Storage storage, Log log) {
         try {
             TrialReport.show(played(recipe, first.get()), log);
         } catch (RunException e) {
-            log.warn(SetupWarning.TRIAL_EPISODES_FAILED.of("the episodes could not be played: " + e.getMessage()));
+            log.warn(WarningKind.TRIAL_EPISODES_FAILED.of("the episodes could not be played: " + e.getMessage()));
         }
     }
 

@@ -8,7 +8,7 @@ import org.waggle.common.data.LoggedMetrics;
 import org.waggle.common.data.Observation;
 import org.waggle.common.episode.Trajectory;
 import org.waggle.common.warning.Log;
-import org.waggle.common.warning.SetupWarning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.report.health.Hints;
 import org.waggle.driver.train.rollout.StepMetrics;
 
@@ -32,7 +32,7 @@ final class TrialReport {
                 .filter(failure -> !failure.isEmpty())
                 .toList();
         if (!failures.isEmpty()) {
-            log.warn(SetupWarning.TRIAL_EPISODES_FAILED.of("%d of %d episodes failed. The first: %s"
+            log.warn(WarningKind.TRIAL_EPISODES_FAILED.of("%d of %d episodes failed. The first: %s"
                     .formatted(failures.size(), episodes.size(), failures.get(0))));
         }
     }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.warning.SetupWarning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.cli.install.GraphCompiler;
 import org.waggle.driver.cli.install.Pip;
 import org.waggle.driver.cli.install.Staging;
@@ -109,7 +109,7 @@ public final class InstallGpuCommand implements Runnable {
         System.out.printf("PyTorch %s is in %s%n", torch.version(), torch.folder());
         Libtorch.namedFolder()
                 .filter(named -> !Path.of(named).equals(torch.libraries()))
-                .ifPresent(named -> ModelOptions.printHint(SetupWarning.PYTORCH_PATH_OVERRIDES_INSTALL.of(
+                .ifPresent(named -> ModelOptions.printHint(WarningKind.PYTORCH_PATH_OVERRIDES_INSTALL.of(
                         "PYTORCH_LIBRARY_PATH=%s takes precedence (unset it to use this PyTorch)".formatted(named))));
         if (!noGraphs) {
             // Always compiled, because an existing file may be the one that does not load.

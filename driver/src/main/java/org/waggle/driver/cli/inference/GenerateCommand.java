@@ -24,7 +24,7 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Components;
 import org.waggle.common.spi.Sampler;
-import org.waggle.common.warning.ModelWarning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.cli.option.EnvironmentOption;
 import org.waggle.driver.cli.option.GenerationOptions;
 import org.waggle.driver.cli.option.GpuOption;
@@ -282,7 +282,7 @@ public final class GenerateCommand implements Callable<Integer> {
         });
         System.out.println();
         if (text.isEmpty() && !isChat() && open.isMadeForChats()) {
-            ModelOptions.printHint(ModelWarning.CHAT_MODEL_WITHOUT_CHAT.of(
+            ModelOptions.printHint(WarningKind.CHAT_MODEL_WITHOUT_CHAT.of(
                     "the completion is empty; this is a chat model, so try --chat"));
         }
     }

@@ -5,7 +5,7 @@ import java.util.concurrent.Callable;
 import org.waggle.common.episode.Trajectory;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Environment;
-import org.waggle.common.warning.ModelWarning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.cli.option.ModelOptions;
 import org.waggle.driver.cli.option.RecipeOptions;
 import org.waggle.driver.cli.option.SparkOptions;
@@ -96,7 +96,7 @@ public final class PlayCommand implements Callable<Integer> {
                     runner.environment().name());
         }
         if (player.unplayed() > 0) {
-            ModelOptions.printHint(ModelWarning.UNPLAYED_ACTIONS.of(
+            ModelOptions.printHint(WarningKind.UNPLAYED_ACTIONS.of(
                     "the episode ended with %d of the actions left".formatted(player.unplayed())));
         }
         if (!chosen.problem().answer().isEmpty()) {

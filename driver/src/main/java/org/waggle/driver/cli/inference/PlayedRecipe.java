@@ -4,7 +4,7 @@ import java.util.stream.Stream;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.recipe.yaml.RecipeKeys;
-import org.waggle.common.warning.ModelWarning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.cli.option.ModelOptions;
 import org.waggle.driver.cli.option.RecipeOptions;
 import org.waggle.driver.cli.option.RecipeText;
@@ -55,7 +55,7 @@ record PlayedRecipe(String source, EnvironmentSpec environment, RecipeOptions op
             return part(PlayedRewards.class);
         } catch (RunException e) {
             ModelOptions.printHint(
-                    ModelWarning.REWARDS_NOT_SHOWN.of("the recipe's rewards are not shown: " + e.getMessage()));
+                    WarningKind.REWARDS_NOT_SHOWN.of("the recipe's rewards are not shown: " + e.getMessage()));
             return PlayedRewards.NONE;
         }
     }

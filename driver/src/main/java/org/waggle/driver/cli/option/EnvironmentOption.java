@@ -6,8 +6,8 @@ import org.apache.hadoop.fs.Path;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.storage.Storage;
-import org.waggle.common.warning.ModelWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.run.resolve.EnvironmentSpec;
 import org.waggle.executor.model.RunFolders;
 import picocli.CommandLine.Option;
@@ -45,7 +45,7 @@ public final class EnvironmentOption {
     }
 
     private static Warning hint(String type, String run) {
-        return ModelWarning.ENVIRONMENT_NOT_USED.of(
+        return WarningKind.ENVIRONMENT_NOT_USED.of(
                 "this model was trained with the environment %s, but samples a single turn here; to run that environment's code, add --environment %s"
                         .formatted(type, run));
     }

@@ -3,7 +3,7 @@ package org.waggle.driver.cli.results;
 import java.util.concurrent.Callable;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.storage.Storage;
-import org.waggle.common.warning.ModelWarning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.cli.option.ModelOptions;
 import org.waggle.driver.cli.option.Storages;
 import org.waggle.executor.engine.ScoredToken;
@@ -62,7 +62,7 @@ public final class ExportCommand implements Callable<Integer> {
         export.write(model, saved::saveTraining).ifPresent(ModelOptions::printHint);
         if (ClassifierConfig.of(model.spec().files()).scoredToken() == ScoredToken.END_OF_TURN) {
             ModelOptions.printHint(
-                    ModelWarning.REWARD_MODEL_SCORED_TOKEN.of(
+                    WarningKind.REWARD_MODEL_SCORED_TOKEN.of(
                             "this reward model is trained at the token that ends the completion; in transformers, remove what the chat template appends after that token"));
         }
         System.out.println(Storage.shown(folder));

@@ -22,8 +22,8 @@ import org.waggle.common.recipe.NewDataRecipe;
 import org.waggle.common.recipe.NewDataRecipe.Modified;
 import org.waggle.common.recipe.NewDataRecipe.Partition;
 import org.waggle.common.storage.Storage;
-import org.waggle.common.warning.TableWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 
 /**
  * Finds the files that earlier runs have not consumed.
@@ -75,7 +75,7 @@ record NewFiles(NewDataRecipe rule, Instant now) {
                 .toList();
         return names.isEmpty()
                 ? List.of()
-                : List.of(TableWarning.FUTURE_DATED_DATA.of(
+                : List.of(WarningKind.FUTURE_DATED_DATA.of(
                         "Skipped files whose modification time is more than a day in the future: %s (correct it, as with touch)"
                                 .formatted(ShortList.of(names, 1))));
     }
@@ -85,7 +85,7 @@ record NewFiles(NewDataRecipe rule, Instant now) {
         return rule instanceof Modified
                         && !sorted(current.stream().map(NewFiles::fingerprint)).containsAll(watermark.consumed())
                 ? Optional.of(
-                        TableWarning.REWRITTEN_TABLE_FILES.of(
+                        WarningKind.REWRITTEN_TABLE_FILES.of(
                                 "The table has removed files that a run had read, so its new files may repeat their rows (set"
                                         + " scheduled.new-data to a column that records when a row was added, in a new series)"))
                 : Optional.empty();
@@ -155,7 +155,7 @@ record NewFiles(NewDataRecipe rule, Instant now) {
     }
 
     private static Warning skipped(List<String> rewritten) {
-        return TableWarning.REWRITTEN_PARTITIONS.of(
+        return WarningKind.REWRITTEN_PARTITIONS.of(
                 ("Skipped partitions that were rewritten after a run read them: %s (to train on their new rows, add"
                                 + " them as further files or as a new partition)")
                         .formatted(ShortList.of(rewritten, 1)));

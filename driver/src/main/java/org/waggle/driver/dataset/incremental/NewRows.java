@@ -15,8 +15,8 @@ import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.types.DataTypes;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.NewDataRecipe;
-import org.waggle.common.warning.TableWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 
 /**
  * Finds the table rows that earlier runs have not consumed, by comparing one column in Spark's sort order for its type.
@@ -71,7 +71,7 @@ record NewRows(NewDataRecipe.Column rule, Instant now) {
     }
 
     private Warning reset(Optional<Watermark> watermark) {
-        return TableWarning.FUTURE_WATERMARK.of(
+        return WarningKind.FUTURE_WATERMARK.of(
                 "An earlier run read rows whose %s is in the future, which hid all rows since; reading again from %s, so some rows may repeat"
                         .formatted(rule.name(), watermark.isPresent() ? "where that run began" : "the first row"));
     }

@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
-import org.waggle.common.warning.TableWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.dataset.incremental.Watermark.RowCount;
 
 /**
@@ -74,18 +74,18 @@ record RowCensus(List<RowCount> counts, Skipped skipped, long misdated) {
     List<Warning> warnings(String column) {
         List<Warning> warnings = new ArrayList<>();
         if (skipped.lateRows() > 0) {
-            warnings.add(TableWarning.LATE_ROWS.of(
+            warnings.add(WarningKind.LATE_ROWS.of(
                     ("Skipped rows that arrived after a run had read past their %s: %,d (set scheduled.new-data to"
                                     + " a column that records when a row was added, in a new series)")
                             .formatted(column, skipped.lateRows())));
         }
         if (skipped.nullRows() > 0) {
-            warnings.add(TableWarning.UNDATED_ROWS.of(
+            warnings.add(WarningKind.UNDATED_ROWS.of(
                     "Skipped rows whose %s is null: %,d (give them a value, or filter them out in task.sql)"
                             .formatted(column, skipped.nullRows())));
         }
         if (misdated > 0) {
-            warnings.add(TableWarning.FUTURE_DATED_DATA.of(
+            warnings.add(WarningKind.FUTURE_DATED_DATA.of(
                     "Skipped rows whose %s is more than a day in the future: %,d (correct it, or filter them out in task.sql)"
                             .formatted(column, misdated)));
         }

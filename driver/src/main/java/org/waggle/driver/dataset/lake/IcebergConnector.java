@@ -12,8 +12,8 @@ import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.functions;
 import org.waggle.common.message.Term;
 import org.waggle.common.storage.Storage;
-import org.waggle.common.warning.TableWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 
 /** Apache Iceberg's connector. */
 record IcebergConnector() implements Connector {
@@ -57,7 +57,7 @@ record IcebergConnector() implements Connector {
     @Override
     public List<Warning> warnings(TableFolder table) {
         return newestOfCatalog(table).stream()
-                .map(file -> TableWarning.TABLE_VERSION_GUESSED.of(
+                .map(file -> WarningKind.TABLE_VERSION_GUESSED.of(
                         ("%s is read as of its newest metadata file, %s, but only its catalog knows whether that was"
                                         + " committed (configure the catalog, and set task: {type: table, name: TABLE})")
                                 .formatted(Storage.shown(table.root()), file.getName())))

@@ -14,8 +14,8 @@ import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.SparkSession;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
-import org.waggle.common.warning.TableWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 
 /** The tables that contain, or lie within, the folders that a user has named. */
 public final class TableFolders {
@@ -145,7 +145,7 @@ public final class TableFolders {
             if (own.stream().anyMatch(table.format()::isLog)) {
                 throw refusal(subject, table, "whose metadata would be read as rows", otherwise);
             }
-            warnings.add(TableWarning.TABLE_READ_AS_FILES.of(
+            warnings.add(WarningKind.TABLE_READ_AS_FILES.of(
                     ("%s, but is read as plain files, which may hold uncommitted or rolled-back rows, and dropped or"
                                     + " renamed columns (%s)")
                             .formatted(table.described(), table.advice().orElseThrow())));

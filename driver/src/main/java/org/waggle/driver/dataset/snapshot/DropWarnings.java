@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.waggle.common.message.Term;
-import org.waggle.common.warning.DataWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.dataset.schema.Quote;
 import org.waggle.driver.dataset.validation.RowStatus;
 
@@ -23,7 +23,7 @@ public record DropWarnings(Map<RowStatus, Long> counts) {
         // Without any training row, the run fails with these counts.
         if (count(RowStatus.TRAIN) > 0
                 && UNUSABLE.stream().mapToLong(this::count).sum() * ROWS_PER_DROP > count(RowStatus.TRAIN)) {
-            warnings.add(DataWarning.MANY_UNUSABLE_ROWS.of(
+            warnings.add(WarningKind.MANY_UNUSABLE_ROWS.of(
                     "many rows cannot be used: %s, beside %s to train on (correct the rows%s)"
                             .formatted(
                                     unusable(),
@@ -31,13 +31,13 @@ public record DropWarnings(Map<RowStatus, Long> counts) {
                                     isLimited() ? ", or raise " + Term.KEY.of("task.max-tokens") : "")));
         }
         if (count(RowStatus.EMPTY_COMPLETION) * ROWS_PER_DROP > count(RowStatus.TRAIN)) {
-            warnings.add(DataWarning.MANY_EMPTY_COMPLETIONS.of(
+            warnings.add(WarningKind.MANY_EMPTY_COMPLETIONS.of(
                     "the completion is empty in %s, which are dropped (check its column in task.columns)"
                             .formatted(Quote.rows(count(RowStatus.EMPTY_COMPLETION)))));
         }
         if (count(RowStatus.IN_HELD_OUT) > count(RowStatus.TRAIN)) {
             warnings.add(
-                    DataWarning.PROMPTS_ALSO_HELD_OUT.of(("the held-out set has the prompt of %s, which are dropped (if"
+                    WarningKind.PROMPTS_ALSO_HELD_OUT.of(("the held-out set has the prompt of %s, which are dropped (if"
                                     + " such rows differ in what the reward reads, keep them with task.preprocessing=trl)")
                             .formatted(Quote.rows(count(RowStatus.IN_HELD_OUT)))));
         }

@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.waggle.common.storage.Storage;
-import org.waggle.common.warning.DataWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.dataset.imagefolder.ImageLayout;
 import org.waggle.driver.dataset.imagefolder.ImageNames;
 import org.waggle.driver.dataset.layout.DataFile;
@@ -46,7 +46,7 @@ public final class ImageHints {
         return Stream.of(unread, folder)
                 .flatMap(Optional::stream)
                 .map(
-                        hint -> DataWarning.MISSING_CAPTIONS.of(
+                        hint -> WarningKind.MISSING_CAPTIONS.of(
                                 hint
                                         + " (put each caption in NAME.txt beside its image, or in a metadata.jsonl with file_name and text)"))
                 .toList();

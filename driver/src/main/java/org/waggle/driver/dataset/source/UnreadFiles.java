@@ -8,8 +8,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
-import org.waggle.common.warning.DataWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.dataset.layout.DataFile;
 import org.waggle.driver.dataset.layout.DataFile.Use;
 import org.waggle.driver.dataset.layout.FirstRows;
@@ -67,7 +67,7 @@ public record UnreadFiles(Storage storage, Dataset settings) {
         String pattern = trained.name().replaceFirst("[^/]+/(?=[^/]+$)", "*/").replaceFirst("train[^/]*$", "train*");
         return Optional.of(names)
                 .filter(any -> !any.isEmpty())
-                .map(any -> DataWarning.UNREAD_CONFIGURATIONS.of(
+                .map(any -> WarningKind.UNREAD_CONFIGURATIONS.of(
                         ("configurations that are not read: %s. The dataset has no default, so only its first is read, in %s. To"
                                         + " read all, give a pattern as the data's path%s; to choose one, give its folder or files")
                                 .formatted(
@@ -93,7 +93,7 @@ public record UnreadFiles(Storage storage, Dataset settings) {
                 .toList();
         return Optional.of(names)
                 .filter(any -> !any.isEmpty())
-                .map(any -> DataWarning.UNREAD_FILES.of(
+                .map(any -> WarningKind.UNREAD_FILES.of(
                         ("data files that are not read: %s. To train on them, give a pattern of files of one format as the data's"
                                         + " path, or join them with SQL; otherwise name only the files to read")
                                 .formatted(Quote.listed(names))));
@@ -152,7 +152,7 @@ public record UnreadFiles(Storage storage, Dataset settings) {
                 .toList();
         return Optional.of(names)
                 .filter(any -> !any.isEmpty() && any.size() < trained.size())
-                .map(any -> DataWarning.HELD_OUT_FILES_TRAINED.of(
+                .map(any -> WarningKind.HELD_OUT_FILES_TRAINED.of(
                         ("files that are named like a held-out split, but are trained on: %s."
                                         + " Name only the training files as the data's path, and these in task.held-out")
                                 .formatted(Quote.listed(names))));

@@ -42,7 +42,7 @@ import org.waggle.common.spi.Task;
 import org.waggle.common.storage.LiteralPaths;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Log;
-import org.waggle.common.warning.SetupWarning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.dataset.reader.ReadFailure;
 
 /** Runs the reference queries of a recipe's rewards, and compares their results with Spark's. */
@@ -75,7 +75,7 @@ public final class ReferenceCheck {
                     problems(recipe).toList(),
                     this::rows,
                     log,
-                    warning -> log.warn(SetupWarning.REFERENCE_QUERIES.of(warning)));
+                    warning -> log.warn(WarningKind.REFERENCE_QUERIES.of(warning)));
         }
     }
 

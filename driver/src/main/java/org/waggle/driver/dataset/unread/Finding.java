@@ -1,7 +1,7 @@
 package org.waggle.driver.dataset.unread;
 
 import java.io.Serializable;
-import org.waggle.common.warning.DataWarning;
+import org.waggle.common.warning.WarningKind;
 
 /**
  * A part of a row that may not reach the model as it was meant.
@@ -11,18 +11,18 @@ import org.waggle.common.warning.DataWarning;
 record Finding(Kind kind, String name) implements Serializable {
     /** What a finding is about. Kinds that have the same warning share its message. */
     enum Kind {
-        KEY("key", DataWarning.UNREAD_MESSAGE_KEYS),
-        PART_KEY("content part key", DataWarning.UNREAD_MESSAGE_KEYS),
-        PART_TYPE("content part type", DataWarning.UNREAD_MESSAGE_KEYS),
-        VARIABLE("template variable", DataWarning.UNREAD_MESSAGE_KEYS),
-        ROLE("role", DataWarning.UNKNOWN_ROLES),
-        CONTENT("the content of role", DataWarning.STRUCTURE_AS_TEXT),
-        COLUMN("column", DataWarning.STRUCTURE_AS_TEXT);
+        KEY("key", WarningKind.UNREAD_MESSAGE_KEYS),
+        PART_KEY("content part key", WarningKind.UNREAD_MESSAGE_KEYS),
+        PART_TYPE("content part type", WarningKind.UNREAD_MESSAGE_KEYS),
+        VARIABLE("template variable", WarningKind.UNREAD_MESSAGE_KEYS),
+        ROLE("role", WarningKind.UNKNOWN_ROLES),
+        CONTENT("the content of role", WarningKind.STRUCTURE_AS_TEXT),
+        COLUMN("column", WarningKind.STRUCTURE_AS_TEXT);
 
         private final String label;
-        private final DataWarning warning;
+        private final WarningKind warning;
 
-        Kind(String label, DataWarning warning) {
+        Kind(String label, WarningKind warning) {
             this.label = label;
             this.warning = warning;
         }
@@ -31,7 +31,7 @@ record Finding(Kind kind, String name) implements Serializable {
             return label;
         }
 
-        DataWarning warning() {
+        WarningKind warning() {
             return warning;
         }
     }

@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.spark.sql.Row;
-import org.waggle.common.warning.DataWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.dataset.schema.Quote;
 import org.waggle.driver.dataset.unread.EffectProbe.Verdict;
 
@@ -60,21 +60,21 @@ public final class Findings implements Serializable {
         Predicate<Finding> isLost = finding -> finding.kind() != Finding.Kind.KEY || !isReadByCode.test(finding.name());
         return Stream.of(
                         warning(
-                                DataWarning.UNREAD_MESSAGE_KEYS,
+                                WarningKind.UNREAD_MESSAGE_KEYS,
                                 isLost,
                                 locations,
                                 "parts of messages that change neither"
                                         + " tokens nor loss mask: %s. Move text into content and calls into tool_calls, mask a turn"
                                         + " with weight: 0, or use a chat template that reads them"),
                         warning(
-                                DataWarning.UNKNOWN_ROLES,
+                                WarningKind.UNKNOWN_ROLES,
                                 isLost,
                                 locations,
                                 "roles that are not standard, and that the chat"
                                         + " template does not name: %s. They are not taken for the assistant's turns; rename them to"
                                         + " system, user, assistant or tool"),
                         warning(
-                                DataWarning.STRUCTURE_AS_TEXT,
+                                WarningKind.STRUCTURE_AS_TEXT,
                                 isLost,
                                 locations,
                                 "lists or objects that are read as one text: %s."
@@ -85,7 +85,7 @@ public final class Findings implements Serializable {
     }
 
     private Optional<Warning> warning(
-            DataWarning kind, Predicate<Finding> isLost, Function<Row, String> locations, String format) {
+            WarningKind kind, Predicate<Finding> isLost, Function<Row, String> locations, String format) {
         List<Map.Entry<Finding, Count>> lost = counts.entrySet().stream()
                 .filter(entry -> entry.getKey().kind().warning() == kind)
                 .filter(entry -> entry.getValue().verdict() == Verdict.LOST && isLost.test(entry.getKey()))

@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.waggle.common.warning.DataWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.dataset.schema.ColumnPath;
 import org.waggle.driver.dataset.schema.Quote;
 import org.waggle.executor.task.RowTask;
@@ -35,7 +35,7 @@ public record UnreadColumns(RowTask settings, boolean imitates, Predicate<String
                 .toList();
         return items.isEmpty()
                 ? Optional.empty()
-                : Optional.of(DataWarning.UNREAD_COLUMNS.of(
+                : Optional.of(WarningKind.UNREAD_COLUMNS.of(
                         "columns that are not read: %s. %s".formatted(Quote.listed(items), remedy(unread))));
     }
 

@@ -5,8 +5,8 @@ import java.util.List;
 import org.waggle.common.data.Problem;
 import org.waggle.common.recipe.Components;
 import org.waggle.common.recipe.PhaseRecipe;
-import org.waggle.common.warning.DataWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.executor.objective.UnpairedObjective;
 import org.waggle.executor.task.Labels;
 import org.waggle.executor.task.RowTask;
@@ -36,7 +36,7 @@ public final class LabelBalance implements Serializable {
         return Components.find(phases, UnpairedObjective.class).stream()
                 .filter(any -> desirable + undesirable > 0)
                 .flatMap(objective -> objective.imbalance(desirable, undesirable).stream())
-                .map(advice -> DataWarning.UNBALANCED_LABELS.of(
+                .map(advice -> WarningKind.UNBALANCED_LABELS.of(
                         "%,d rows are desirable and %,d undesirable, %s".formatted(desirable, undesirable, advice)))
                 .toList();
     }

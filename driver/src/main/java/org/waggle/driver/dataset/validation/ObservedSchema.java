@@ -17,8 +17,8 @@ import org.apache.spark.util.LongAccumulator;
 import org.apache.spark.util.TaskCompletionListener;
 import org.waggle.common.storage.CellJson;
 import org.waggle.common.storage.Storage;
-import org.waggle.common.warning.DataWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.dataset.format.PromptImageColumn;
 import org.waggle.driver.dataset.reader.RowLocation;
 import org.waggle.driver.dataset.scan.ScanProgress;
@@ -106,7 +106,7 @@ public record ObservedSchema(
         warnings.addAll(survey.labels().warnings(consumers.phases()));
         new ColumnHints(settings, required, merged())
                 .classIndices(ClassLabels.of(storage, settings, train))
-                .map(DataWarning.CLASS_INDICES::of)
+                .map(WarningKind.CLASS_INDICES::of)
                 .ifPresent(warnings::add);
         HintCounts.totals(hints.value()).forEach(count -> warnings.add(count.warning(locations)));
         return warnings;

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.waggle.common.data.Problem;
-import org.waggle.common.warning.DataWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.dataset.schema.Quote;
 
 /** Finds rows that share their prompt but are judged differently, which shows that the prompt lacks the problem. */
@@ -62,7 +62,7 @@ public final class RepeatedPrompts implements Serializable {
         return common.stream()
                 .findFirst()
                 .filter(any -> repeated >= NEARLY_ALL * rows)
-                .map(most -> DataWarning.REPEATED_PROMPTS.of(
+                .map(most -> WarningKind.REPEATED_PROMPTS.of(
                         ("%,d of %s share %s, such as '%s', although their answers or tests differ, so the model cannot"
                                         + " tell them apart (set task.columns.prompt to the column with the problem)")
                                 .formatted(

@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.waggle.common.data.Problem;
 import org.waggle.common.spi.Reward;
-import org.waggle.common.warning.SetupWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.dataset.schema.Quote;
 import org.waggle.executor.score.OwnRowsOnly;
 import org.waggle.executor.task.RowTask;
@@ -54,7 +54,7 @@ public final class RewardCoverage implements Serializable {
                         || !OwnRowsOnly.unwrapped(reward.getValue())
                                 .neededColumns(Set.of())
                                 .contains(RowTask.ANSWER))
-                .map(reward -> SetupWarning.REWARD_SKIPPED.of(
+                .map(reward -> WarningKind.REWARD_SKIPPED.of(
                         "the reward %s is skipped on all rows: none has what it checks (name that column in task.columns, or remove the reward)"
                                 .formatted(reward.getKey())))
                 .toList();

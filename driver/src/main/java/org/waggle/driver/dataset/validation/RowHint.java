@@ -1,63 +1,63 @@
 package org.waggle.driver.dataset.validation;
 
 import org.waggle.common.message.Term;
-import org.waggle.common.warning.DataWarning;
+import org.waggle.common.warning.WarningKind;
 
 /** A warning about a valid row that will probably not train the model as the user expects. */
 enum RowHint {
     EMPTY_PROMPT(
-            DataWarning.EMPTY_IMAGE_PROMPTS,
+            WarningKind.EMPTY_IMAGE_PROMPTS,
             "the model is conditioned on text but trains on empty prompts (if the data have captions, see the skipped"
                     + " files and unused columns above)"),
     CONTROL_TOKEN(
-            DataWarning.CONTROL_TOKENS,
+            WarningKind.CONTROL_TOKENS,
             "control tokens inside message text, such as %s, are read as the structure of the conversation"
                     + " (remove them; pass an already rendered chat as a text prompt)"),
     OTHER_TEMPLATE(
-            DataWarning.OTHER_CHAT_TEMPLATE,
+            WarningKind.OTHER_CHAT_TEMPLATE,
             "a prompt that starts with %s looks already rendered, but not by this model's chat template, which is"
                     + " applied again (pass messages, or use " + Term.SET.of("models.MODEL.prompts=plain") + ")"),
     SETTINGS_UNUSED(
-            DataWarning.RENDERED_PROMPT_LACKS_PART,
+            WarningKind.RENDERED_PROMPT_LACKS_PART,
             "already rendered prompts are used as they are, without %s (render them with it, or pass messages)"),
     ATTENTION_MASK(
-            DataWarning.UNAPPLIED_ATTENTION_MASK,
+            WarningKind.UNAPPLIED_ATTENTION_MASK,
             "column '%s' is not applied, so the padding that it marks is part of the examples (store the rows without padding)"),
     FINAL_TURN(
-            DataWarning.FINAL_ASSISTANT_TURN,
+            WarningKind.FINAL_ASSISTANT_TURN,
             "the final assistant message in column '%s' is left out of the RL prompt (to continue it as a prefill, set"
                     + " models.MODEL.prompts to {\"type\": \"chat\", \"variables\": {\"continue_final_message\": \"true\"}})"),
     NULL_ARGUMENT(
-            DataWarning.NULL_TOOL_ARGUMENTS,
+            WarningKind.NULL_TOOL_ARGUMENTS,
             "tool calls are trained with null arguments, such as '%s' (if Arrow filled them in from other rows,"
                     + " remove them, or give the column the feature Json())"),
     STRUCT_ARGUMENTS(
-            DataWarning.STRUCT_TOOL_ARGUMENTS,
+            WarningKind.STRUCT_TOOL_ARGUMENTS,
             "tool call arguments are a struct, so all calls have the key order and number types of the table's"
                     + " schema, as in %s (to keep those of each call, store the arguments as JSON text)"),
     SEVERAL_ANSWERS(
-            DataWarning.SEVERAL_ANSWERS,
+            WarningKind.SEVERAL_ANSWERS,
             "column '%s' lists several answers: math and numeric accept any one (to require all, join them into"
                     + " one text), but exact-match requires the list itself (for any one, set its any-listed: true)"),
     HIDDEN_NAME(
-            DataWarning.HIDDEN_NAMES,
+            WarningKind.HIDDEN_NAMES,
             "the tests need a name that the prompt lacks, such as '%s', so a right reply may score 0 (add its"
                     + " declaration to the prompt, as the role prompt_input in task.columns does)"),
-    TRAINED_ANYWAY(DataWarning.INVALID_ROWS_TRAINED, "rows are trained as TRL trains them, despite this: %s"),
+    TRAINED_ANYWAY(WarningKind.INVALID_ROWS_TRAINED, "rows are trained as TRL trains them, despite this: %s"),
     REPEATED_EOS(
-            DataWarning.REPEATED_EOS,
+            WarningKind.REPEATED_EOS,
             "a completion has whitespace after its final %s, so that token is appended and trained a second time,"
                     + " as in TRL (remove the whitespace)");
 
-    private final DataWarning kind;
+    private final WarningKind kind;
     private final String text;
 
-    RowHint(DataWarning kind, String text) {
+    RowHint(WarningKind kind, String text) {
         this.kind = kind;
         this.text = text;
     }
 
-    DataWarning kind() {
+    WarningKind kind() {
         return kind;
     }
 

@@ -3,8 +3,8 @@ package org.waggle.driver.dataset.validation;
 import java.util.List;
 import java.util.Optional;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.warning.DataWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.dataset.format.PromptImageColumn;
 import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.executor.task.RowTask;
@@ -38,7 +38,7 @@ record UnreadImages(RowTask settings, boolean readsImages) {
     List<Warning> warnings(Schema schema) {
         return column(schema)
                 .filter(column -> readsImages)
-                .map(column -> DataWarning.UNREAD_IMAGES.of(
+                .map(column -> WarningKind.UNREAD_IMAGES.of(
                         "the model reads images, but does not see column '%1$s' (add %2$s: %1$s to task.columns; web addresses are not downloaded)"
                                 .formatted(column, RowTask.IMAGES)))
                 .stream()

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Optional;
 import org.waggle.common.message.Term;
 import org.waggle.common.recipe.PhaseRecipe;
-import org.waggle.common.warning.SetupWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.observe.metrics.MetricsLine;
 
 /** Finds phases that were meant to train the model, but did not change it. */
@@ -24,7 +24,7 @@ public final class MissingUpdates {
     public static Optional<Warning> of(String phase, List<MetricsLine> lines) {
         return lines.stream().anyMatch(line -> line.phase().equals(phase))
                 ? why(phase, lines)
-                        .map(why -> SetupWarning.NO_UPDATE.of("phase %s made no update: %s".formatted(phase, why)))
+                        .map(why -> WarningKind.NO_UPDATE.of("phase %s made no update: %s".formatted(phase, why)))
                 : Optional.empty();
     }
 

@@ -15,7 +15,6 @@ import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.RunWarning;
 import org.waggle.common.warning.Warning;
 import org.waggle.common.warning.WarningKind;
-import org.waggle.common.warning.WarningKinds;
 
 /**
  * A run's {@code warnings.jsonl}: one object with name, message and step for each distinct warning, oldest first. A
@@ -77,7 +76,7 @@ public final class RunWarnings {
             JsonNode object = JSON.readTree(line);
             String name = object.path("name").asText();
             String explanation =
-                    WarningKinds.named(name).map(WarningKind::explanation).orElse(name);
+                    WarningKind.named(name).map(WarningKind::explanation).orElse(name);
             RunWarning printed = new RunWarning(
                     name,
                     object.path("message").asText(explanation),

@@ -3,7 +3,6 @@ package org.waggle.driver.report.health;
 import java.util.Optional;
 import org.waggle.common.message.Term;
 import org.waggle.common.recipe.PhaseRecipe;
-import org.waggle.common.warning.TrainingWarning;
 import org.waggle.common.warning.WarningKind;
 
 /** Warns when every completion is truncated. */
@@ -19,7 +18,7 @@ record AllCutOff() implements Hint {
 
     @Override
     public WarningKind kind() {
-        return TrainingWarning.ALL_TRUNCATED;
+        return WarningKind.ALL_TRUNCATED;
     }
 
     @Override

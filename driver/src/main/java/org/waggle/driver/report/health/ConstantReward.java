@@ -4,7 +4,6 @@ import java.util.Optional;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Verifier;
-import org.waggle.common.warning.TrainingWarning;
 import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.observe.metrics.NumberText;
 import org.waggle.executor.reward.Finished;
@@ -33,7 +32,7 @@ record ConstantReward(String phase, String channel, int steps, double best) impl
 
     @Override
     public WarningKind kind() {
-        return TrainingWarning.CONSTANT_REWARD;
+        return WarningKind.CONSTANT_REWARD;
     }
 
     @Override

@@ -4,7 +4,6 @@ import java.util.Map;
 import java.util.Optional;
 import org.waggle.common.episode.EpisodeMetrics;
 import org.waggle.common.episode.RepeatedResults;
-import org.waggle.common.warning.TrainingWarning;
 import org.waggle.common.warning.WarningKind;
 
 /**
@@ -16,7 +15,7 @@ record ConstantTool(String name) implements Hint {
 
     @Override
     public WarningKind kind() {
-        return TrainingWarning.CONSTANT_TOOL;
+        return WarningKind.CONSTANT_TOOL;
     }
 
     @Override

@@ -2,7 +2,6 @@ package org.waggle.driver.report.health;
 
 import java.util.Optional;
 import org.waggle.common.episode.TrlDifference;
-import org.waggle.common.warning.TrainingWarning;
 import org.waggle.common.warning.WarningKind;
 
 /** Warns when code written for TRL trains differently in Waggle, and a recipe key would restore TRL's behavior. */
@@ -10,13 +9,13 @@ record DiffersFromTrl(TrlDifference difference) implements Hint {
     @Override
     public WarningKind kind() {
         return switch (difference) {
-            case REASONING -> TrainingWarning.TRL_REASONING_IN_CONTENT;
-            case LIST_RESULTS -> TrainingWarning.TRL_LIST_RESULTS;
-            case CALL_ORDER -> TrainingWarning.TRL_CALL_ORDER;
-            case MODULE_STATE -> TrainingWarning.TRL_MODULE_STATE;
-            case MALFORMED_CALLS -> TrainingWarning.TRL_MALFORMED_CALLS;
-            case CONTROL_TOKENS -> TrainingWarning.TRL_CONTROL_TOKENS;
-            case MAX_TURNS -> TrainingWarning.TRL_MAX_TURNS;
+            case REASONING -> WarningKind.TRL_REASONING_IN_CONTENT;
+            case LIST_RESULTS -> WarningKind.TRL_LIST_RESULTS;
+            case CALL_ORDER -> WarningKind.TRL_CALL_ORDER;
+            case MODULE_STATE -> WarningKind.TRL_MODULE_STATE;
+            case MALFORMED_CALLS -> WarningKind.TRL_MALFORMED_CALLS;
+            case CONTROL_TOKENS -> WarningKind.TRL_CONTROL_TOKENS;
+            case MAX_TURNS -> WarningKind.TRL_MAX_TURNS;
         };
     }
 

@@ -4,7 +4,6 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.waggle.common.message.Term;
-import org.waggle.common.warning.TrainingWarning;
 import org.waggle.common.warning.WarningKind;
 
 /** Warns when an evaluation excludes completions because a reward failed on them. */
@@ -13,7 +12,7 @@ record DroppedMeasurements() implements Hint {
 
     @Override
     public WarningKind kind() {
-        return TrainingWarning.DROPPED_EVALUATION_COMPLETIONS;
+        return WarningKind.DROPPED_EVALUATION_COMPLETIONS;
     }
 
     @Override

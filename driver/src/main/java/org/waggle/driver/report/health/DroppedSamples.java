@@ -1,14 +1,13 @@
 package org.waggle.driver.report.health;
 
 import java.util.Optional;
-import org.waggle.common.warning.TrainingWarning;
 import org.waggle.common.warning.WarningKind;
 
 /** Warns when training skips completions because a reward failed or none applied. */
 record DroppedSamples() implements Hint {
     @Override
     public WarningKind kind() {
-        return TrainingWarning.DROPPED_COMPLETIONS;
+        return WarningKind.DROPPED_COMPLETIONS;
     }
 
     @Override

@@ -1,7 +1,6 @@
 package org.waggle.driver.report.health;
 
 import java.util.Optional;
-import org.waggle.common.warning.TrainingWarning;
 import org.waggle.common.warning.WarningKind;
 
 /**
@@ -16,7 +15,7 @@ import org.waggle.common.warning.WarningKind;
 record EntropyCollapse(double floor, double fall, double solved) implements Hint {
     @Override
     public WarningKind kind() {
-        return TrainingWarning.ENTROPY_COLLAPSE;
+        return WarningKind.ENTROPY_COLLAPSE;
     }
 
     @Override

@@ -3,7 +3,6 @@ package org.waggle.driver.report.health;
 import java.util.Optional;
 import org.waggle.common.message.Term;
 import org.waggle.common.recipe.PhaseRecipe;
-import org.waggle.common.warning.TrainingWarning;
 import org.waggle.common.warning.WarningKind;
 
 /** Warns when rewards are equal within every group, so that no completion has an advantage. */
@@ -13,7 +12,7 @@ record EqualRewards() implements Hint {
 
     @Override
     public WarningKind kind() {
-        return TrainingWarning.EQUAL_REWARDS;
+        return WarningKind.EQUAL_REWARDS;
     }
 
     @Override

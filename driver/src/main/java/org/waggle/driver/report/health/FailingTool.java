@@ -8,7 +8,6 @@ import static org.waggle.common.episode.EpisodeMetrics.TOOLS;
 
 import java.util.Map;
 import java.util.Optional;
-import org.waggle.common.warning.TrainingWarning;
 import org.waggle.common.warning.WarningKind;
 
 /** Warns when nearly every call of a tool fails, for any reason, so that the policy learns to avoid the tool. */
@@ -27,7 +26,7 @@ record FailingTool(String name) implements Hint {
 
     @Override
     public WarningKind kind() {
-        return TrainingWarning.FAILING_TOOL;
+        return WarningKind.FAILING_TOOL;
     }
 
     @Override

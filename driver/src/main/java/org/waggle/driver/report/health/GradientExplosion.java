@@ -3,7 +3,6 @@ package org.waggle.driver.report.health;
 import java.util.List;
 import java.util.Optional;
 import org.waggle.common.message.Term;
-import org.waggle.common.warning.TrainingWarning;
 import org.waggle.common.warning.WarningKind;
 
 /**
@@ -17,7 +16,7 @@ record GradientExplosion(double factor, int least) implements Hint {
 
     @Override
     public WarningKind kind() {
-        return TrainingWarning.GRADIENT_EXPLOSION;
+        return WarningKind.GRADIENT_EXPLOSION;
     }
 
     @Override

@@ -1,7 +1,6 @@
 package org.waggle.driver.report.health;
 
 import java.util.Optional;
-import org.waggle.common.warning.TrainingWarning;
 import org.waggle.common.warning.WarningKind;
 
 /**
@@ -11,7 +10,7 @@ import org.waggle.common.warning.WarningKind;
 record LossZero() implements Hint {
     @Override
     public WarningKind kind() {
-        return TrainingWarning.ZERO_GRADIENT;
+        return WarningKind.ZERO_GRADIENT;
     }
 
     @Override

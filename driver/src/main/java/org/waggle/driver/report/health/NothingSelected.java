@@ -2,14 +2,13 @@ package org.waggle.driver.report.health;
 
 import java.util.Optional;
 import org.waggle.common.recipe.PhaseRecipe;
-import org.waggle.common.warning.TrainingWarning;
 import org.waggle.common.warning.WarningKind;
 
 /** Warns when the selector rejects every completion of a step, so that the step makes no update. */
 record NothingSelected() implements Hint {
     @Override
     public WarningKind kind() {
-        return TrainingWarning.NOTHING_SELECTED;
+        return WarningKind.NOTHING_SELECTED;
     }
 
     @Override

@@ -4,7 +4,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import org.waggle.common.warning.TrainingWarning;
 import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.observe.metrics.NumberText;
 
@@ -18,7 +17,7 @@ import org.waggle.driver.observe.metrics.NumberText;
 record Overfitting(double rise, boolean keepsBest) implements Hint {
     @Override
     public WarningKind kind() {
-        return TrainingWarning.OVERFITTING;
+        return WarningKind.OVERFITTING;
     }
 
     @Override

@@ -2,7 +2,6 @@ package org.waggle.driver.report.health;
 
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.waggle.common.warning.TrainingWarning;
 import org.waggle.common.warning.WarningKind;
 
 /** Warns that a reward function on the executors changes a variable, of which each of its processes has a copy. */
@@ -21,7 +20,7 @@ record RewardKeepsState(String function, String variable) implements Hint {
 
     @Override
     public WarningKind kind() {
-        return TrainingWarning.REWARD_KEEPS_STATE;
+        return WarningKind.REWARD_KEEPS_STATE;
     }
 
     @Override

@@ -4,7 +4,6 @@ import java.util.Optional;
 import org.waggle.common.message.Term;
 import org.waggle.common.recipe.Components;
 import org.waggle.common.recipe.PhaseRecipe;
-import org.waggle.common.warning.TrainingWarning;
 import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.train.rollout.TruncatedCredit;
 import org.waggle.executor.advantage.MaskTruncated;
@@ -22,7 +21,7 @@ record RewardedTruncation(String phase, String channel) implements Hint {
 
     @Override
     public WarningKind kind() {
-        return TrainingWarning.REWARDED_TRUNCATION;
+        return WarningKind.REWARDED_TRUNCATION;
     }
 
     /** Excludes phases that truncate on purpose, or do not train on truncated completions. */

@@ -1,14 +1,13 @@
 package org.waggle.driver.report.health;
 
 import java.util.Optional;
-import org.waggle.common.warning.TrainingWarning;
 import org.waggle.common.warning.WarningKind;
 
 /** Warns when the validation loss skips held-out rows that the phase could not train on. */
 record SkippedRows() implements Hint {
     @Override
     public WarningKind kind() {
-        return TrainingWarning.SKIPPED_VALIDATION_ROWS;
+        return WarningKind.SKIPPED_VALIDATION_ROWS;
     }
 
     @Override

@@ -2,14 +2,13 @@ package org.waggle.driver.report.health;
 
 import java.util.Optional;
 import org.waggle.common.spi.Component.Activity;
-import org.waggle.common.warning.TrainingWarning;
 import org.waggle.common.warning.WarningKind;
 
 /** Warns when a component's activity metric stays at 0, which means that the component has no effect. */
 record StaysZero(Activity activity) implements Hint {
     @Override
     public WarningKind kind() {
-        return TrainingWarning.INACTIVE_COMPONENT;
+        return WarningKind.INACTIVE_COMPONENT;
     }
 
     @Override

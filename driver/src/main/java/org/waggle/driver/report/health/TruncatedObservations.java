@@ -3,14 +3,13 @@ package org.waggle.driver.report.health;
 import java.util.Optional;
 import org.waggle.common.episode.EpisodeMetrics;
 import org.waggle.common.message.Term;
-import org.waggle.common.warning.TrainingWarning;
 import org.waggle.common.warning.WarningKind;
 
 /** Warns when observations are truncated, so that the policy sees only their beginning. */
 record TruncatedObservations() implements Hint {
     @Override
     public WarningKind kind() {
-        return TrainingWarning.TRUNCATED_OBSERVATIONS;
+        return WarningKind.TRUNCATED_OBSERVATIONS;
     }
 
     @Override

@@ -24,8 +24,8 @@ import org.waggle.common.spi.TrackedStep;
 import org.waggle.common.spi.Tracker;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Log;
-import org.waggle.common.warning.TrainingWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.observe.metrics.MetricsLine;
 import org.waggle.driver.train.plan.Schedule;
 import org.waggle.driver.train.plan.Step;
@@ -138,7 +138,7 @@ public final class Trackers {
     public List<Warning> drainWarnings() {
         List<Warning> news = new ArrayList<>();
         for (String next = drainMessages.poll(); next != null; next = drainMessages.poll()) {
-            news.add(TrainingWarning.TRACKER_FAILURE.of(next));
+            news.add(WarningKind.TRACKER_FAILURE.of(next));
         }
         return news;
     }

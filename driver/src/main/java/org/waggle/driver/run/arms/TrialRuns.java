@@ -17,8 +17,6 @@ import org.waggle.common.recipe.WarningsRecipe;
 import org.waggle.common.recipe.resolve.TrialRecipes.Variant;
 import org.waggle.common.recipe.yaml.RecipeWriter;
 import org.waggle.common.storage.Storage;
-import org.waggle.common.warning.SetupWarning;
-import org.waggle.common.warning.TrainingWarning;
 import org.waggle.common.warning.Warning;
 import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.observe.metrics.MetricsLine;
@@ -77,7 +75,7 @@ final class TrialRuns {
     /** Trackers and the strict rule on training's warnings apply to the chosen trial, once the run continues it. */
     private static Recipe asTrial(Recipe recipe) {
         Stream<String> ofTraining = Stream.<WarningKind>concat(
-                        Stream.of(TrainingWarning.values()), Stream.of(SetupWarning.NO_UPDATE))
+                        Stream.of(WarningKind.values()), Stream.of(WarningKind.NO_UPDATE))
                 .map(kind -> kind.of("").name());
         List<String> allowed =
                 Stream.concat(recipe.warnings().allow().stream(), ofTraining).toList();

@@ -20,8 +20,7 @@ import org.waggle.common.recipe.JobRecipe;
 import org.waggle.common.spi.Job;
 import org.waggle.common.storage.JsonLinesLog;
 import org.waggle.common.storage.Storage;
-import org.waggle.common.warning.ResumeWarning;
-import org.waggle.common.warning.SetupWarning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.observe.metrics.MetricsLine;
 import org.waggle.driver.observe.metrics.NumberText;
 import org.waggle.driver.observe.progress.RunConsole;
@@ -102,11 +101,11 @@ public final class JobRun {
         StoredCode stored = new StoredCode(storage, folder);
         stored.store(recipe);
         console.open(storage, folder);
-        stored.hints(recipe).forEach(edit -> console.warn(ResumeWarning.CHANGED_CODE_IGNORED.of(edit)));
+        stored.hints(recipe).forEach(edit -> console.warn(WarningKind.CHANGED_CODE_IGNORED.of(edit)));
         JobCheckpoints checkpoints = new JobCheckpoints(storage, folder, recipe, lease);
         int finished = checkpoints
                 .store()
-                .latestIntact(damage -> console.warn(SetupWarning.DAMAGED_CHECKPOINT.of(damage)))
+                .latestIntact(damage -> console.warn(WarningKind.DAMAGED_CHECKPOINT.of(damage)))
                 .map(Manifest::step)
                 .orElse(0);
         checkpoints.store().deleteAfter(finished);

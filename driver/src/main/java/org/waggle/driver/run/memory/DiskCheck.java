@@ -4,8 +4,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.GradientTransport;
-import org.waggle.common.warning.SetupWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 
 /** Compares the gradients that a run shuffles with an executor's local disk. */
 public record DiskCheck(PlacedRun run) {
@@ -27,7 +27,7 @@ public record DiskCheck(PlacedRun run) {
     /** Returns a warning if the disk is too small. */
     Optional<Warning> hint() {
         return result().filter(result -> !result.advice().isEmpty())
-                .map(result -> SetupWarning.DISK_SHORTAGE.of(
+                .map(result -> WarningKind.DISK_SHORTAGE.of(
                         "the local disk may fill up: the run %s; %s".formatted(result.found(), result.advice())));
     }
 

@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.message.Term;
-import org.waggle.common.warning.SetupWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.run.memory.estimate.MemoryNeed;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.spark.TaskGpus;
@@ -33,7 +33,7 @@ public record MemoryCheck(PlacedRun run) {
         public Optional<Warning> hint() {
             return advice.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(SetupWarning.MEMORY_SHORTAGE.of(
+                    : Optional.of(WarningKind.MEMORY_SHORTAGE.of(
                             "memory may run out: the run %s; %s".formatted(found, advice)));
         }
     }

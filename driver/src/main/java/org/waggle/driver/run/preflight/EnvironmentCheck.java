@@ -21,8 +21,8 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Evaluator;
 import org.waggle.common.storage.Storage;
-import org.waggle.common.warning.SetupWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.dataset.snapshot.SnapshotTask;
 import org.waggle.driver.dataset.tables.ReferenceCheck;
 import org.waggle.executor.environment.PythonEnvironment;
@@ -130,12 +130,12 @@ public record EnvironmentCheck(Recipe recipe, Guarded<Environment> environment, 
         EpisodeFormat format = new EpisodeFormat(TokenizerCache.prompts(model), opening);
         List<Warning> hints = new ArrayList<>();
         if (!Chats.tree(opening).equals(Chats.tree(again))) {
-            hints.add(SetupWarning.ENVIRONMENT_IGNORES_SEED.of(
+            hints.add(WarningKind.ENVIRONMENT_IGNORES_SEED.of(
                     "%s opened problem %s differently twice with one seed, so it ignores the seed: a group then trains on the common prefix of its openings, its advantages compare different starts, and the run is not reproducible"
                             .formatted(environment.name(), problem.id())));
         }
         if (format.bypassesTemplateTools()) {
-            hints.add(SetupWarning.NO_TOOL_FORMAT.of(
+            hints.add(WarningKind.NO_TOOL_FORMAT.of(
                     "the model's chat template has no tool format that Waggle can parse, so the tool schemas go into"
                             + " the system prompt, and calls are written in <tool_call> tags"));
         }
@@ -145,7 +145,7 @@ public record EnvironmentCheck(Recipe recipe, Guarded<Environment> environment, 
                 longest.equals(problem) ? opening : Openings.of(environment, longest, seed.at("check"), 0);
         int tokens = new EpisodeFormat(TokenizerCache.prompts(model), longestOpening).prompt().length;
         if (tokens > room()) {
-            hints.add(SetupWarning.OPENING_TOO_LONG.of(
+            hints.add(WarningKind.OPENING_TOO_LONG.of(
                     "the opening of problem %s has %,d tokens, so its episodes will fail (must be at most %,d: episodes.max-prompt-tokens, or the context length minus %s)"
                             .formatted(longest.id(), tokens, room(), Term.KEY.of("max-tokens"))));
         }

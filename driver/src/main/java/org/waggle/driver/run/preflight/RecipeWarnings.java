@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.warning.Log;
-import org.waggle.common.warning.SetupWarning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.report.health.GuidedTraining;
 import org.waggle.driver.report.health.RewardHacking;
 import org.waggle.driver.train.phase.Validation;
@@ -17,10 +17,10 @@ public final class RecipeWarnings {
 
     /** Reports on a recipe whose dataset is open, given the models of its nodes. */
     public static void report(Recipe opened, List<Model> models, Log log) {
-        SetupWarning.NO_KL_PENALTY.ifAny(RewardHacking.hint(opened)).ifPresent(log::warn);
-        SetupWarning.GUIDED_SAMPLING.ifAny(GuidedTraining.hint(opened)).ifPresent(log::warn);
+        WarningKind.NO_KL_PENALTY.ifAny(RewardHacking.hint(opened)).ifPresent(log::warn);
+        WarningKind.GUIDED_SAMPLING.ifAny(GuidedTraining.hint(opened)).ifPresent(log::warn);
         SkippedRewards.hints(opened).stream()
-                .map(SetupWarning.REWARD_SKIPPED::of)
+                .map(WarningKind.REWARD_SKIPPED::of)
                 .forEach(log::warn);
         Stream.of(TemplateDateHint.message(opened, models), EvaluationStage.fewer(opened), Validation.hint(opened))
                 .forEach(log::note);

@@ -18,8 +18,8 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Task;
-import org.waggle.common.warning.SetupWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.run.memory.estimate.RunMemory;
 import org.waggle.driver.train.phase.RunRules;
 import org.waggle.driver.train.script.ScriptChannel;
@@ -106,7 +106,7 @@ public record RewardCheck(List<Use> uses, long seed, int timeoutSeconds, boolean
                 }
             }
             return warnings.values().stream()
-                    .map(SetupWarning.REWARD_NOT_LOADED::of)
+                    .map(WarningKind.REWARD_NOT_LOADED::of)
                     .toList();
         } finally {
             WorkerProgram.stopAll(run);

@@ -11,8 +11,8 @@ import org.waggle.common.recipe.resolve.RecipeCheck;
 import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.recipe.resolve.TrialRecipes;
 import org.waggle.common.spi.ComponentRegistry;
-import org.waggle.common.warning.SetupWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.run.memory.estimate.RunMemory;
 import org.waggle.driver.run.preflight.RecipeValidation;
 import org.waggle.driver.train.phase.PhasePlugin;
@@ -80,7 +80,7 @@ public record TrainingRecipes(RunResolutionContext context, Consumer<Warning> lo
 
     private Recipe resolve(
             String source, String yaml, List<String> overrides, RecipeCheck check, Optional<BegunRun> begun) {
-        components.replaced().forEach(replaced -> context.warn(SetupWarning.REPLACED_COMPONENT.of(replaced)));
+        components.replaced().forEach(replaced -> context.warn(WarningKind.REPLACED_COMPONENT.of(replaced)));
         Recipe recipe = new RecipeReader(components, context).continuing(begun).read(source, yaml, overrides, check);
         ReplayQueries.requireRecorded(recipe, context);
         // Only to refuse invalid trials now. A context of their own keeps their choices out of those shown for the run.

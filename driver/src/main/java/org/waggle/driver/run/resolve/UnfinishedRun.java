@@ -6,8 +6,8 @@ import org.apache.hadoop.fs.Path;
 import org.waggle.common.checkpoint.CheckpointStore;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.storage.Storage;
-import org.waggle.common.warning.ModelWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.observe.status.RunCatalog;
 import org.waggle.driver.observe.status.RunState;
 import org.waggle.driver.observe.status.RunStatus;
@@ -39,7 +39,7 @@ final class UnfinishedRun {
             return Optional.empty();
         }
         int step = CheckpointStore.stepOf(new Path(model).getParent()).orElseThrow();
-        return Optional.of(ModelWarning.UNFINISHED_RUN.of(
+        return Optional.of(WarningKind.UNFINISHED_RUN.of(
                 "the run %s has not finished (state: %s), so its model after step %d%s is used; let it finish first, or name %s to use that checkpoint on purpose"
                         .formatted(
                                 name,

@@ -21,9 +21,9 @@ import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Task;
-import org.waggle.common.warning.DataWarning;
 import org.waggle.common.warning.Log;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.schema.Quote;
 import org.waggle.driver.dataset.snapshot.SnapshotTask;
@@ -167,7 +167,7 @@ public record PhaseExamples(
         Stream<Warning> omitted = probed.stream()
                 .flatMap(problem -> omitted(prompts, problem).stream())
                 .distinct()
-                .map(part -> DataWarning.TEMPLATE_OMITS_PART.of("the model's chat template leaves out " + part));
+                .map(part -> WarningKind.TEMPLATE_OMITS_PART.of("the model's chat template leaves out " + part));
         return Stream.concat(omitted, RunRules.of(model).hints(this, probed).stream())
                 .toList();
     }

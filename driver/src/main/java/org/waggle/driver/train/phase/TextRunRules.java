@@ -11,8 +11,8 @@ import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Sampler;
 import org.waggle.common.spi.Task;
-import org.waggle.common.warning.DataWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.gradient.DemonstrationWorker;
 import org.waggle.executor.gradient.ItemMaker;
@@ -73,8 +73,8 @@ record TextRunRules(TextShape shape) implements RunRules {
     public List<Warning> hints(PhaseExamples examples, List<Problem> probed) {
         PromptInspection inspection = new PromptInspection(TokenizerCache.prompts(examples.model()));
         return Stream.concat(
-                        examples.controlToken(inspection, probed).map(DataWarning.CONTROL_TOKENS::of).stream(),
-                        examples.missingStop(inspection, probed).map(DataWarning.MISSING_STOP_TOKEN::of).stream())
+                        examples.controlToken(inspection, probed).map(WarningKind.CONTROL_TOKENS::of).stream(),
+                        examples.missingStop(inspection, probed).map(WarningKind.MISSING_STOP_TOKEN::of).stream())
                 .toList();
     }
 

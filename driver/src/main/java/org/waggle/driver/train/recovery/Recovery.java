@@ -7,7 +7,7 @@ import org.apache.spark.SparkConf;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.warning.SetupWarning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.observe.progress.RunConsole;
 
 /**
@@ -96,7 +96,7 @@ public final class Recovery {
         }
         String cause = losses.shortage().map(MemoryShortage::text).orElse(sign);
         losses.rolledBack();
-        console.warn(SetupWarning.LOST_STATE.of(
+        console.warn(WarningKind.LOST_STATE.of(
                 "training state was lost with its executors (%s); restoring the checkpoint after step %d: %s repeated (attempt %d of %d for this checkpoint)"
                         .formatted(cause, step, repeated(step), times, LIMIT)));
     }

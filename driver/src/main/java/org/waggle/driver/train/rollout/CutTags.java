@@ -9,8 +9,8 @@ import java.util.stream.Collectors;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.data.StopReason;
-import org.waggle.common.warning.TrainingWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 
 /**
  * Finds closing tags that rewards miss because they are stop strings, which are cut from a completion's text.
@@ -54,7 +54,7 @@ record CutTags(List<String> tags, Map<String, Boolean> paid) implements Serializ
                 .toList();
         return tags.isEmpty() || unpaid.isEmpty()
                 ? Optional.empty()
-                : Optional.of(TrainingWarning.CLOSING_TAG_CUT.of(
+                : Optional.of(WarningKind.CLOSING_TAG_CUT.of(
                         "the stop string %s is cut from completions before the rewards see them, and no completion scored above 0 on %s; if a reward needs the tag, remove it from the stop strings"
                                 .formatted(String.join(", ", tags), String.join(", ", unpaid))));
     }

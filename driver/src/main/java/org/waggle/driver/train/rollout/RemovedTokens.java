@@ -10,8 +10,8 @@ import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
 import org.waggle.common.episode.Trajectory;
 import org.waggle.common.failure.ShortList;
-import org.waggle.common.warning.TrainingWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.dataset.schema.Quote;
 import org.waggle.executor.tokenizer.Tokenizer;
 
@@ -67,6 +67,6 @@ final class RemovedTokens {
                         removed.stream().filter(own -> !own.isEmpty()).count(),
                         removed.size(),
                         ShortList.of(named, MAX_NAMED));
-        return TrainingWarning.REMOVED_SPECIAL_TOKENS.ifAny(tokens.isEmpty() ? "" : message);
+        return WarningKind.REMOVED_SPECIAL_TOKENS.ifAny(tokens.isEmpty() ? "" : message);
     }
 }

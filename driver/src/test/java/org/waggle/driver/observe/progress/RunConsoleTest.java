@@ -18,8 +18,8 @@ import org.waggle.common.message.Term;
 import org.waggle.common.recipe.WarningsRecipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.RunWarning;
-import org.waggle.common.warning.SetupWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 
 class RunConsoleTest {
     private static final Storage STORAGE = new Storage(new Configuration());
@@ -45,7 +45,7 @@ class RunConsoleTest {
     @Test
     void warningsFromBeforeTheFolderExistsAreStoredWithoutTheirSecrets() {
         RunConsole console = console();
-        console.warn(SetupWarning.VLLM_UNAVAILABLE.of("no answer from\nhttp://ann:hunter1@tracker.invalid/é"));
+        console.warn(WarningKind.VLLM_UNAVAILABLE.of("no answer from\nhttp://ann:hunter1@tracker.invalid/é"));
 
         console.open(STORAGE, folder());
 
@@ -55,7 +55,7 @@ class RunConsoleTest {
 
     @Test
     void aWarningIsStoredOnceInTheWordsOfTheInterfaceThatReportedItLast() {
-        Warning warning = SetupWarning.GPU_UNUSED.of("pass " + Term.GPU.of());
+        Warning warning = WarningKind.GPU_UNUSED.of("pass " + Term.GPU.of());
 
         opened().withWording(PythonWording.DEFAULT::of).warn(warning);
         assertThat(opened().warnings()).extracting(RunWarning::message).containsExactly("pass gpu");
@@ -69,7 +69,7 @@ class RunConsoleTest {
         Files.writeString(
                 root.resolve("warnings.jsonl"), "{\"name\":\"gpu-unused\",\"message\":\"pass gpu\",\"step\":0}");
 
-        opened().withWording(PythonWording.DEFAULT::of).warn(SetupWarning.GPU_UNUSED.of("pass " + Term.GPU.of()));
+        opened().withWording(PythonWording.DEFAULT::of).warn(WarningKind.GPU_UNUSED.of("pass " + Term.GPU.of()));
 
         assertThat(opened().warnings()).containsExactly(new RunWarning("gpu-unused", "pass gpu", 0));
     }
@@ -77,8 +77,8 @@ class RunConsoleTest {
     @Test
     void aStrictRunListsEachWarningOnItsOwnLine() {
         RunConsole console = opened();
-        console.warn(SetupWarning.GPU_UNUSED.of("no PyTorch"));
-        console.warn(SetupWarning.NO_UPDATE.of("flat"));
+        console.warn(WarningKind.GPU_UNUSED.of("no PyTorch"));
+        console.warn(WarningKind.NO_UPDATE.of("flat"));
 
         assertThatThrownBy(() -> console.enforce(STRICT))
                 .hasMessageEndingWith("\n  [gpu-unused] no PyTorch\n  [no-update] flat");
@@ -99,8 +99,8 @@ class RunConsoleTest {
     @Test
     void aRestartIsStoppedByTheWarningsOfStepsButNotByThoseOfAnEarlierStart() {
         RunConsole first = opened();
-        first.warn(SetupWarning.GPU_UNUSED.of("no PyTorch"));
-        first.record(SetupWarning.NO_UPDATE.of("flat"), 4);
+        first.warn(WarningKind.GPU_UNUSED.of("no PyTorch"));
+        first.record(WarningKind.NO_UPDATE.of("flat"), 4);
 
         assertThatThrownBy(() -> opened().enforce(STRICT))
                 .hasMessageContaining("[no-update] step 4: flat")

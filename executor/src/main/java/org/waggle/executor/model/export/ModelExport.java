@@ -13,8 +13,8 @@ import org.apache.hadoop.fs.Path;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.storage.Storage;
-import org.waggle.common.warning.ModelWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.common.weights.Dtype;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.common.weights.WeightFilesWriter;
@@ -199,7 +199,7 @@ public record ModelExport(Storage storage, Path folder, ExportDtype dtype, Conte
     }
 
     private static Warning roundingHint(TensorDtypes dtypes, double kept) {
-        return ModelWarning.MERGE_ROUNDING.of(
+        return WarningKind.MERGE_ROUNDING.of(
                 "merging in %s rounds away %d%% of the adapter's update (to keep it, write only the adapter, or write and load the model in float32)"
                         .formatted(dtypes.name(), Math.round(100 * (1 - kept))));
     }

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
-import org.waggle.common.warning.ModelWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.executor.engine.AdapterLayout;
 import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
@@ -30,7 +30,7 @@ public record LoraCheck(ModelShape shape, Lora lora) {
     public List<Warning> hints() {
         List<String> skipped =
                 lora.modulesToSave().stream().filter(name -> !hasModule(name)).toList();
-        Optional<Warning> unknown = Optional.of(ModelWarning.UNKNOWN_LORA_TARGETS.of(
+        Optional<Warning> unknown = Optional.of(WarningKind.UNKNOWN_LORA_TARGETS.of(
                         "the model has no modules named %s, so modules-to-save skips them".formatted(skipped)))
                 .filter(any -> !skipped.isEmpty());
         return Stream.concat(LoraTargets.of(shape).hint(lora.targets()).stream(), unknown.stream())

@@ -9,8 +9,8 @@ import java.util.regex.PatternSyntaxException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.warning.ModelWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 
@@ -47,7 +47,7 @@ public record LoraSelection(ModelShape shape, String rule) {
         requireLinear(endsWithAny(skipped));
         List<String> targets = shortened(linear, endsWithAny(names));
         if (!skipped.isEmpty()) {
-            hints.accept(ModelWarning.UNKNOWN_LORA_TARGETS.of(
+            hints.accept(WarningKind.UNKNOWN_LORA_TARGETS.of(
                     "the model has no linear layers named %s; LoRA adapts %s".formatted(skipped, targets)));
         }
         return targets;

@@ -9,8 +9,8 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.waggle.common.architecture.Weight.Role;
-import org.waggle.common.warning.ModelWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.executor.engine.AdapterLayout;
 import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
@@ -78,7 +78,7 @@ public record LoraTargets(List<String> modules, Set<String> stacked) {
                 targets.stream().filter(selectors(stacked)::contains).toList();
         return ofStacked.isEmpty()
                 ? Optional.empty()
-                : Optional.of(ModelWarning.STACKED_EXPERT_TARGETS.of(
+                : Optional.of(WarningKind.STACKED_EXPERT_TARGETS.of(
                         ("the targets %s adapt each routed expert, which PEFT skips when it loads the adapter (merge it"
                                         + " with waggle export, or choose targets among %s)")
                                 .formatted(ofStacked, allLinear())));
@@ -86,7 +86,7 @@ public record LoraTargets(List<String> modules, Set<String> stacked) {
 
     private Optional<Warning> unpairedHint(List<String> targets) {
         return hasExperts() && targets.contains("gate_proj") != targets.contains("up_proj")
-                ? Optional.of(ModelWarning.UNPAIRED_EXPERT_TARGETS.of(
+                ? Optional.of(WarningKind.UNPAIRED_EXPERT_TARGETS.of(
                         "PEFT with transformers 5 cannot load an adapter on only one of the experts' gate_proj and"
                                 + " up_proj (target both or neither, or merge it with waggle export)"))
                 : Optional.empty();

@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.architecture.Weight.Role;
-import org.waggle.common.warning.ModelWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.engine.AdapterLayout;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
@@ -91,7 +91,7 @@ public record AdapterTensors(StoredTensors file, Set<String> parameters, Adapter
                 .map(this::patternName)
                 .filter(module -> modules.relativeScale(module) != 1)
                 .findFirst()
-                .map(module -> ModelWarning.ADAPTER_MODULE_SCALE.of(
+                .map(module -> WarningKind.ADAPTER_MODULE_SCALE.of(
                         "%s has a LoRA scale of its own, which is multiplied into its B; the outputs equal PEFT's, but further training uses the adapter's default scale"
                                 .formatted(module)));
     }

@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.waggle.common.architecture.Multimodal;
-import org.waggle.common.warning.ModelWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.executor.engine.AdapterLayout;
 import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
@@ -77,7 +77,7 @@ public final class MultimodalNames {
                 .filter(MultimodalNames::adaptsFrozen)
                 .min(Comparator.naturalOrder())
                 .filter(tensor -> isMultimodal(shape.layout().parameters()))
-                .map(tensor -> ModelWarning.UNUSED_TENSORS.of(
+                .map(tensor -> WarningKind.UNUSED_TENSORS.of(
                         "the adapter has tensors outside the text model, such as %s; they are not loaded or exported, so its answers about images differ (to keep them, merge it with PEFT)"
                                 .formatted(tensor)));
     }

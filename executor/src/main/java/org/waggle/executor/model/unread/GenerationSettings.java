@@ -12,8 +12,8 @@ import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Evaluator;
 import org.waggle.common.storage.Json;
-import org.waggle.common.warning.ModelWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.tokenizer.Tokenizer;
 import org.waggle.executor.tokenizer.UntrustedJson;
@@ -94,8 +94,8 @@ public record GenerationSettings(String file, JsonNode values) {
                 .toList();
         return keys.isEmpty()
                 ? Optional.empty()
-                : Optional.of(ModelWarning.IGNORED_GENERATION_SETTINGS.of(
-                        "the model sets %s in its %s, which Waggle ignores%s"
+                : Optional.of(
+                        WarningKind.IGNORED_GENERATION_SETTINGS.of("the model sets %s in its %s, which Waggle ignores%s"
                                 .formatted(
                                         keys.stream().map(this::shown).collect(Collectors.joining(", ")),
                                         file,

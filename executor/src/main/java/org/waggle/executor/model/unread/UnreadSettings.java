@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Json;
-import org.waggle.common.warning.ModelWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.executor.image.ImageProcessor;
 import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.tokenizer.Tokenizer;
@@ -48,7 +48,7 @@ record UnreadSettings(String model, Map<String, String> files) {
                 .toList();
         return classes.isEmpty()
                 ? Optional.empty()
-                : Optional.of(ModelWarning.CUSTOM_MODEL_CODE.of(
+                : Optional.of(WarningKind.CUSTOM_MODEL_CODE.of(
                         "the model %s names its own code in auto_map, which is not run: %s (Waggle reads the model as transformers does without trust_remote_code; compare its outputs with waggle logprobs)"
                                 .formatted(model, String.join(", ", classes))));
     }
@@ -62,7 +62,7 @@ record UnreadSettings(String model, Map<String, String> files) {
                 files.getOrDefault(ChatTemplate.FILE, tokenizer.path(TEMPLATE).asText());
         return storedTemplate().strip().equals(used.strip())
                 ? Optional.empty()
-                : Optional.of(ModelWarning.UNREAD_CHAT_TEMPLATE.of(
+                : Optional.of(WarningKind.UNREAD_CHAT_TEMPLATE.of(
                         "the model %s has a chat template in %s that is not read, and its tokenizer has %s (to use it, save its text as %s; otherwise remove the file)"
                                 .formatted(
                                         model,
@@ -84,7 +84,7 @@ record UnreadSettings(String model, Map<String, String> files) {
 
     private Optional<Warning> splitting(JsonNode tokenizer) {
         return tokenizer.path("split_special_tokens").asBoolean()
-                ? Optional.of(ModelWarning.SPECIAL_TOKENS_NOT_SPLIT.of(
+                ? Optional.of(WarningKind.SPECIAL_TOKENS_NOT_SPLIT.of(
                         "the model %s sets split_special_tokens in its %s, which Waggle ignores: a special token in a text stays one token, whereas transformers splits it, also in the chat template (remove the key to get the same tokens there)"
                                 .formatted(model, Tokenizer.CONFIG_FILE)))
                 : Optional.empty();

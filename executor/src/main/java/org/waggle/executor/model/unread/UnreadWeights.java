@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.failure.ShortList;
 import org.waggle.common.storage.Storage;
-import org.waggle.common.warning.ModelWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.common.weights.WeightFiles;
 
 /** Reports the weights that a model's folder holds, but that are not part of the loaded model. */
@@ -57,7 +57,7 @@ public record UnreadWeights(Storage storage, Path folder) {
     public List<Warning> ofTensors(List<String> unused) {
         return Stream.of(unused)
                 .filter(names -> !names.isEmpty())
-                .map(names -> ModelWarning.UNUSED_TENSORS.of(
+                .map(names -> WarningKind.UNUSED_TENSORS.of(
                         "the model %s has tensors that its config.json does not use; they are not loaded or exported: %s"
                                 .formatted(Storage.shown(folder), ShortList.of(names, SHOWN_TENSORS))))
                 .toList();
@@ -68,7 +68,7 @@ public record UnreadWeights(Storage storage, Path folder) {
                 .files().stream().filter(isKnown.negate()).toList();
         return unread.isEmpty()
                 ? Optional.empty()
-                : Optional.of(ModelWarning.UNREAD_WEIGHTS.of(
+                : Optional.of(WarningKind.UNREAD_WEIGHTS.of(
                         "the model %s has weights files that are not read: %s (%s; otherwise move them out of the folder)"
                                 .formatted(Storage.shown(folder), ShortList.of(unread, SHOWN_FILES), remedy(unread))));
     }

@@ -8,7 +8,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.RewardRecipe;
 import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.spi.Task;
-import org.waggle.common.warning.ModelWarning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.curation.preference.Criteria;
 import org.waggle.curation.preference.Curation;
 import org.waggle.driver.cli.evaluation.RewardCommand;
@@ -149,7 +149,7 @@ final class CurateCommand implements Callable<Integer> {
     private RowTask curated(RecipeReader reader, Criteria criteria) {
         RowTask rows = rows(reader, "DATA", data, criteria.rewards().get(0));
         if (!rows.heldOut().splitsTrainingData()) {
-            ModelOptions.printHint(ModelWarning.HELD_OUT_NOT_CURATED.of(
+            ModelOptions.printHint(WarningKind.HELD_OUT_NOT_CURATED.of(
                     "only the training split is curated; the held-out split is not copied"));
         }
         return rows;

@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.waggle.common.architecture.ConfigNode;
-import org.waggle.common.warning.ModelWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.flow.network.PartReader;
 import org.waggle.flow.network.PythonJson;
 import org.waggle.flow.schedule.BetaScheduler;
@@ -64,7 +64,7 @@ final class ComponentConfigs {
     private void nameClass(ConfigNode config, String type) {
         String own = config.text(CLASS, type);
         if (!own.equals(type)) {
-            hints.add(ModelWarning.DIFFUSION_CONFIG_OVERRIDDEN.of(
+            hints.add(WarningKind.DIFFUSION_CONFIG_OVERRIDDEN.of(
                     "the model's scheduler is the %s of its %s, as in diffusers, not the %s of its %s"
                             .formatted(type, ModelIndex.FILE, own, ModelIndex.config(ModelIndex.SCHEDULER))));
         }
@@ -82,7 +82,7 @@ final class ComponentConfigs {
                     .filter(config::has)
                     .forEach(key -> {
                         editable(config).putNull(key);
-                        hints.add(ModelWarning.DIFFUSION_CONFIG_OVERRIDDEN.of(
+                        hints.add(WarningKind.DIFFUSION_CONFIG_OVERRIDDEN.of(
                                 "the model's VAE has a %s, which %s does not use".formatted(key, ModelIndex.SD)));
                     });
         }
@@ -112,7 +112,7 @@ final class ComponentConfigs {
     }
 
     private void outdated(String file, String key, Object stored, Object used) {
-        hints.add(ModelWarning.DIFFUSION_CONFIG_OVERRIDDEN.of(
+        hints.add(WarningKind.DIFFUSION_CONFIG_OVERRIDDEN.of(
                 "the model's %s is outdated: %s %s is replaced by %s, as in diffusers"
                         .formatted(file, key, stored, used)));
     }

@@ -9,8 +9,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.waggle.common.architecture.ConfigNode;
-import org.waggle.common.warning.ModelWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.executor.model.ModelFolder;
 import org.waggle.executor.tokenizer.TokenizerFiles;
 import org.waggle.flow.network.PartReader;
@@ -172,8 +172,8 @@ final class ModelIndex {
     /** Returns a hint if the folder has a safety checker. */
     Optional<Warning> hint() {
         return index.node().path("safety_checker").path(1).isTextual()
-                ? Optional.of(ModelWarning.SAFETY_CHECKER_SKIPPED.of(
-                        "the model's safety_checker is neither run nor exported"))
+                ? Optional.of(
+                        WarningKind.SAFETY_CHECKER_SKIPPED.of("the model's safety_checker is neither run nor exported"))
                 : Optional.empty();
     }
 }

@@ -6,8 +6,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.waggle.common.storage.Json;
-import org.waggle.common.warning.ModelWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.executor.tokenizer.Tokenizer;
 import org.waggle.flow.network.PartReader;
 
@@ -30,7 +30,7 @@ final class TextualInversion {
         }
         return added.stream()
                 .filter(token -> added.contains(token + "_1"))
-                .map(token -> ModelWarning.MULTI_VECTOR_EMBEDDING.of(
+                .map(token -> WarningKind.MULTI_VECTOR_EMBEDDING.of(
                         "the model's embedding %s has several vectors, and prompts are not expanded as in diffusers: write %s %s"
                                 .formatted(token, token, others(token, added))))
                 .toList();

@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
-import org.waggle.common.warning.ModelWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.model.ModelFolder;
 
@@ -120,7 +120,7 @@ final class WeightVariants {
                 .collect(Collectors.joining(", "));
         return chosen.isEmpty()
                 ? Optional.empty()
-                : Optional.of(ModelWarning.WEIGHT_VARIANTS.of(
+                : Optional.of(WarningKind.WEIGHT_VARIANTS.of(
                         "the model lacks safetensors weights without a variant, so variants are read: " + read));
     }
 }

@@ -15,8 +15,8 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.failure.ShortList;
 import org.waggle.common.storage.Storage;
-import org.waggle.common.warning.ModelWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.loaded.ModuleDefinition;
@@ -115,7 +115,7 @@ public record PartReader(ModelFolder folder, Optional<Seed> random) {
             unused.removeIf(name -> name.endsWith("embeddings.position_ids"));
             return unused.stream()
                     .findAny()
-                    .map(any -> ModelWarning.UNUSED_TENSORS.of(
+                    .map(any -> WarningKind.UNUSED_TENSORS.of(
                             "the model's %s has tensors that its config.json does not use; they are not loaded or exported: %s"
                                     .formatted(file, ShortList.of(unused, 1))));
         }

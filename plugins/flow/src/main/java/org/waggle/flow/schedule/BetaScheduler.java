@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.waggle.common.architecture.ConfigNode;
-import org.waggle.common.warning.ModelWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 
 /**
  * Samples a {@link BetaProcess} with DDPM or DDIM. A step is that of DDIM (arXiv:2010.02502, equations 12 and 16):
@@ -87,11 +87,11 @@ public final class BetaScheduler implements Scheduler {
     @Override
     public Optional<Warning> hint() {
         if (hasLargeVariance) {
-            return Optional.of(ModelWarning.DDPM_NEEDS_MANY_STEPS.of(
+            return Optional.of(WarningKind.DDPM_NEEDS_MANY_STEPS.of(
                     "with the sampler plain, this model's DDPM steps leave noise unless there are hundreds;"
                             + " temperature 0 samples with DDIM, which needs about 10"));
         }
-        return ModelWarning.SCHEDULER_REPLACED.ifAny(replacement);
+        return WarningKind.SCHEDULER_REPLACED.ifAny(replacement);
     }
 
     @Override

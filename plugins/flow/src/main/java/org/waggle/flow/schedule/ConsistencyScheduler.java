@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.waggle.common.architecture.ConfigNode;
-import org.waggle.common.warning.ModelWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 
 /**
  * diffusers' {@code LCMScheduler} (arXiv:2310.04378), which samples on the timesteps that the model was distilled on.
@@ -39,7 +39,7 @@ final class ConsistencyScheduler implements Scheduler {
 
     @Override
     public Optional<Warning> hint() {
-        return Optional.of(ModelWarning.DISTILLED_DIFFUSION_MODEL.of(
+        return Optional.of(WarningKind.DISTILLED_DIFFUSION_MODEL.of(
                 "a model with LCMScheduler is distilled for 2 to 8 steps and a guidance scale of 1 to 2;"
                         + " the denoising loss of sft, raft and rpo undoes that distillation"));
     }

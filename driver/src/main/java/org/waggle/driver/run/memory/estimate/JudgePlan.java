@@ -17,8 +17,8 @@ import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Evaluator;
 import org.waggle.common.spi.Resources.Declared;
 import org.waggle.common.storage.Storage;
-import org.waggle.common.warning.ModelWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.report.health.SharedHeads;
 import org.waggle.executor.inference.ComponentModels;
 import org.waggle.executor.inference.JudgeModel;
@@ -113,12 +113,12 @@ public record JudgePlan(Recipe recipe, Storage storage) {
         Stream<Warning> ofContexts = recipe.parts().stream()
                 .flatMap(part -> footprints(part).stream().filter(footprint -> !isTruncated(part, footprint)))
                 .flatMap(footprint -> footprint.contextHint().stream())
-                .map(ModelWarning.SCORING_CONTEXT_TOO_SHORT::of);
+                .map(WarningKind.SCORING_CONTEXT_TOO_SHORT::of);
         return Stream.of(
                         ofFiles,
                         ofContexts,
                         SharedHeads.hint(recipe, this::hasSeveralHeads)
-                                .map(ModelWarning.SHARED_REWARD_HEADS::of)
+                                .map(WarningKind.SHARED_REWARD_HEADS::of)
                                 .stream())
                 .flatMap(hints -> hints)
                 .distinct()

@@ -15,7 +15,7 @@ import org.apache.spark.SparkConf;
 import org.apache.spark.SparkEnv;
 import org.waggle.common.failure.ShortList;
 import org.waggle.common.warning.Log;
-import org.waggle.common.warning.SetupWarning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.spark.EveryExecutor;
 import org.waggle.driver.spark.EveryExecutor.Answer;
 import org.waggle.driver.spark.IdleGpus;
@@ -48,7 +48,7 @@ public final class GpuStage {
 
         void report(Log log) {
             if (device == Device.FALLBACK) {
-                log.warn(SetupWarning.GPU_UNUSED.of(text));
+                log.warn(WarningKind.GPU_UNUSED.of(text));
             } else if (!text.isEmpty()) {
                 log.accept(text);
             }
