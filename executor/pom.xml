@@ -82,9 +82,9 @@
                 <include>org/waggle/executor/LocalBatch.class</include>
                 <include>org/waggle/executor/OldestCpu.class</include>
                 <include>org/waggle/executor/ShortLimit*.class</include>
-                <include>org/waggle/executor/objective/ExamplePairs.class</include>
-                <include>org/waggle/executor/reward/judge/ChatServer*.class</include>
-                <include>org/waggle/executor/reward/Judged.class</include>
+                <include>org/waggle/executor/learn/objective/ExamplePairs.class</include>
+                <include>org/waggle/executor/score/reward/judge/ChatServer*.class</include>
+                <include>org/waggle/executor/score/reward/Judged.class</include>
               </includes>
             </configuration>
           </execution>

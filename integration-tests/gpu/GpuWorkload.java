@@ -32,14 +32,14 @@ import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.TokenDerivatives;
 import org.waggle.executor.engine.Turn;
 import org.waggle.executor.engine.config.ModelConfig;
-import org.waggle.executor.gradient.MicroBatches;
-import org.waggle.executor.gradient.PackedBatches;
-import org.waggle.executor.gradient.Pipeline;
+import org.waggle.executor.learn.gradient.MicroBatches;
+import org.waggle.executor.learn.gradient.PackedBatches;
+import org.waggle.executor.learn.gradient.Pipeline;
 import org.waggle.executor.model.QuantizedModels;
-import org.waggle.executor.policy.DummyModel;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.OpenPolicy;
-import org.waggle.executor.sampler.ContinuousBatch;
+import org.waggle.executor.model.policy.DummyModel;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.OpenPolicy;
+import org.waggle.executor.rollout.sampler.ContinuousBatch;
 
 /**
  * A model of real size on a GPU, the engine's calls for given lengths, and the bytes that the plan reserves for each.

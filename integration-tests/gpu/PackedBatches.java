@@ -1,4 +1,4 @@
-package org.waggle.executor.gradient;
+package org.waggle.executor.learn.gradient;
 
 import java.util.List;
 import org.waggle.common.data.TrainingSequence;

@@ -14,9 +14,9 @@ import org.waggle.executor.engine.FrozenSource;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.WeightSource;
 import org.waggle.executor.engine.runtime.TorchRuntime;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.OpenPolicy;
-import org.waggle.executor.policy.WeightPieces;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.OpenPolicy;
+import org.waggle.executor.model.policy.WeightPieces;
 
 /** Weights that are copied from a vector on the GPU, which costs nothing where the emulator computes no values. */
 record ZeroWeights(ModelSpec spec, DeviceValues.Name zeros) implements FrozenSource {

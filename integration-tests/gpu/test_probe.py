@@ -12,7 +12,7 @@ from gpu.emulator import build
 from gpu.emulator.gpus import driver_variables
 from support.cli import ROOT, run
 
-PROBE = ROOT / "executor/src/main/resources/org/waggle/executor/cuda/find_torch.py"
+PROBE = ROOT / "executor/src/main/resources/org/waggle/executor/host/cuda/find_torch.py"
 NVIDIA = "nvidia/cuda_runtime/lib"
 
 

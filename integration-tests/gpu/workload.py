@@ -164,6 +164,9 @@ def _define_classes(machine: Machine) -> None:
     subprocess.run([javac, *options, *Path(__file__).parent.glob("*.java")], check=True)
     handles = jvm.java.lang.invoke.MethodHandles
     waggle = jvm.org.waggle
-    neighbours = {"estimate": waggle.driver.run.memory.estimate.MemoryPlan, "gradient": waggle.executor.gradient.MicroBatches}
+    neighbours = {
+        "estimate": waggle.driver.run.memory.estimate.MemoryPlan,
+        "gradient": waggle.executor.learn.gradient.MicroBatches,
+    }
     for file in out.rglob("*.class"):
         handles.privateLookupIn(get_java_class(neighbours[file.parent.name]), handles.lookup()).defineClass(file.read_bytes())

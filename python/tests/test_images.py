@@ -15,7 +15,7 @@ from trl.data_utils import prepare_multimodal_messages
 from waggle._images import with_encoded_images
 from waggle._tables import local_rows
 
-WORKER = Path(__file__).parents[2] / "executor/src/main/resources/org/waggle/executor/python"
+WORKER = Path(__file__).parents[2] / "executor/src/main/resources/org/waggle/executor/call/python"
 RED, BLUE = Image.new("RGB", (3, 2), "red"), Image.new("RGBA", (2, 5), (0, 0, 255, 9))
 
 

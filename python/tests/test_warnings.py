@@ -161,7 +161,7 @@ def test_a_completion_longer_than_the_context_is_refused_with_the_scripts_keywor
 def test_data_without_a_name_is_called_the_dataframe(spark, tmp_path):
     with pytest.raises(waggle.Error, match=r"^Cannot infer which column of the DataFrame is the prompt: it has x \("):
         waggle.Sft(model=BASE).fit([{"x": 1, "waggle_row_order": 2}], tmp_path / "run")
-    assert spark._jvm.org.waggle.executor.task.Table.described("global_temp.waggle_1f") == "the DataFrame"
+    assert spark._jvm.org.waggle.executor.prompt.task.Table.described("global_temp.waggle_1f") == "the DataFrame"
 
 
 @pytest.mark.slice

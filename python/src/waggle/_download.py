@@ -1,1 +1,1 @@
-../../../executor/src/main/resources/org/waggle/executor/hub/hub_download.py
+../../../executor/src/main/resources/org/waggle/executor/host/hub/hub_download.py

@@ -1,4 +1,4 @@
-// The loops of an update over a shard. Each rounds as its twin in Java does (org.waggle.executor.optimizer).
+// The loops of an update over a shard. Each rounds as its twin in Java does (org.waggle.executor.engine.optimizer).
 #pragma once
 
 #include "kernels.h"

@@ -1,4 +1,4 @@
-// The native methods of org.waggle.executor.optimizer.ShardKernels, whose callers have checked all ranges.
+// The native methods of org.waggle.executor.engine.optimizer.ShardKernels, whose callers have checked all ranges.
 //
 // Arrays on the heap pass through windows that stay in the CPU's cache. Pinning them instead would hold off the garbage
 // collector, and Java 17 fails an allocation that has waited for that twice.
@@ -6,7 +6,7 @@
 
 #include "kernels.h"
 
-#define METHOD(result, name) extern "C" JNIEXPORT result JNICALL Java_org_waggle_executor_optimizer_ShardKernels_##name
+#define METHOD(result, name) extern "C" JNIEXPORT result JNICALL Java_org_waggle_executor_engine_optimizer_ShardKernels_##name
 
 using namespace waggle;
 

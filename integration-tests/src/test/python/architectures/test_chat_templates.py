@@ -56,7 +56,7 @@ def sft_example(waggle: SharedJvm, tokenizer: PreTrainedTokenizerFast, stop: str
         "id", "", root.common.data.Chat(json.dumps({"messages": chat[:-1]})), "", java.util.HashMap()
     )
     package = root.executor.prompt
-    with closing(root.executor.tokenizer.Tokenizer.of(files)) as opened:
+    with closing(root.executor.text.tokenizer.Tokenizer.of(files)) as opened:
         prompts = package.Prompts(opened, package.ChatTemplate.of(files), root.common.recipe.PromptRecipe.Plain())
         passages = [(passage.tokens(), passage.said()) for passage in prompts.conversation(problem, chat[-1]["content"])]
         return [(token, trained) for tokens, trained in passages for token in json.loads(java.util.Arrays.toString(tokens))]

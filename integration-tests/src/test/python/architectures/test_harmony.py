@@ -70,7 +70,7 @@ def prompts(waggle: SharedJvm, tokenizer: PreTrainedTokenizerFast) -> Iterator[J
     root, files = waggle.jvm.org.waggle, waggle.jvm.java.util.HashMap()
     files["tokenizer.json"] = tokenizer.backend_tokenizer.to_str()
     files["tokenizer_config.json"] = json.dumps({"eos_token": tokenizer.eos_token, "chat_template": tokenizer.chat_template})
-    with closing(root.executor.tokenizer.Tokenizer.of(files)) as opened:
+    with closing(root.executor.text.tokenizer.Tokenizer.of(files)) as opened:
         template = root.executor.prompt.ChatTemplate.of(files)
         yield root.executor.prompt.Prompts(opened, template, root.common.recipe.PromptRecipe.Plain())
 

@@ -56,7 +56,7 @@ def edited_files(waggle: SharedJvm, sizes: tuple[int, int, str], folder: Path):
     files = java.util.HashMap()
     files.update({name: Path(hf_hub_download(MODEL, name)).read_text() for name in FILES})
     recipe = root.common.recipe.ImageRecipe
-    files = root.executor.image.ProcessorEdits.applied(files, recipe(*sizes[:2], recipe.Splitting.valueOf(sizes[2]), 0, 0))
+    files = root.executor.prompt.image.ProcessorEdits.applied(files, recipe(*sizes[:2], recipe.Splitting.valueOf(sizes[2]), 0, 0))
     for name in FILES:
         (folder / name).write_text(files[name])
     return files
@@ -65,16 +65,16 @@ def edited_files(waggle: SharedJvm, sizes: tuple[int, int, str], folder: Path):
 def token_ids(waggle: SharedJvm, files, messages: list[Row], images: list[Image.Image]) -> list[list[int]]:
     """Returns the ids of the prompt and of its SFT example, with -1 at the positions of an image."""
     root, java = waggle.jvm.org.waggle, waggle.jvm.java
-    prompts = root.executor.policy.TokenizerCache.prompts(files, root.common.recipe.PromptRecipe.Plain())
+    prompts = root.executor.model.policy.TokenizerCache.prompts(files, root.common.recipe.PromptRecipe.Plain())
     encoded = java.util.ArrayList()
     for image in images:
         encoded.add(png(image))
     chat = root.common.data.Chat(json.dumps({"messages": messages}))
-    problem = getattr(root.executor.image.ProblemImages, "with")(
+    problem = getattr(root.executor.prompt.image.ProblemImages, "with")(
         root.common.data.Problem("id", "", chat, "", java.util.HashMap()), encoded
     )
     prompts.validate(problem)
-    example = root.executor.tokenizer.MaskedTokens.of(prompts.conversation(problem, REPLY)).ids()
+    example = root.executor.text.tokenizer.MaskedTokens.of(prompts.conversation(problem, REPLY)).ids()
     return [
         [max(token, -1) for token in json.loads(java.util.Arrays.toString(ids))] for ids in (prompts.tokens(problem), example)
     ]

@@ -48,7 +48,7 @@ def read_4bit(
         "w", extents, 0, root.common.architecture.Weight.Role.valueOf(role)
     )
     hadoop = root.common.storage.SerializableStorage(waggle.jvm.org.apache.hadoop.conf.Configuration())
-    layers = root.executor.policy.QuantizedLayers(
+    layers = root.executor.model.policy.QuantizedLayers(
         root.common.recipe.Quantization.parse(kind), java.util.Collections.singleton("w")
     )
     weights = root.executor.model.storage.StoredWeights(hadoop, str(file), java.util.Collections.singletonList(parameter), layers)

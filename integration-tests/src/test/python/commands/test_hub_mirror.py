@@ -96,7 +96,7 @@ def test_what_another_client_left_out_is_downloaded_and_then_no_request_is_neede
 
 def script(*arguments, **variables):
     """Returns the exit code and the last line of the script that Java runs."""
-    command = [sys.executable, ROOT / "executor/src/main/resources/org/waggle/executor/hub/hub_download.py", *arguments]
+    command = [sys.executable, ROOT / "executor/src/main/resources/org/waggle/executor/host/hub/hub_download.py", *arguments]
     result = subprocess.run(command, env=environment(**variables), capture_output=True, text=True, timeout=TIMEOUT_SECONDS)
     return result.returncode, result.stdout.splitlines()[-1]
 

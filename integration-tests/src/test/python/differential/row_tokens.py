@@ -98,11 +98,11 @@ class Waggle:
         formats, package = self._root.common.recipe.PromptRecipe, self._root.executor.prompt
         self._chat, self._recipe = chat, formats.Chat("", self._map(variables)) if chat else formats.Plain()
         self._prompts = package.Prompts(
-            self._root.executor.tokenizer.Tokenizer.of(files), package.ChatTemplate.of(files), self._recipe
+            self._root.executor.text.tokenizer.Tokenizer.of(files), package.ChatTemplate.of(files), self._recipe
         )
-        self._replies = self._root.executor.gradient.CompletionEncoder(self._prompts)
+        self._replies = self._root.executor.learn.gradient.CompletionEncoder(self._prompts)
         self._seed, self._dataset = self._root.common.data.Seed(0), self._root.driver.dataset
-        self._empty, tasks = self._java.util.Collections.emptySortedMap(), self._root.executor.task
+        self._empty, tasks = self._java.util.Collections.emptySortedMap(), self._root.executor.prompt.task
         self._limits = (tasks.HeldOut.Share(0.0), 100_000, tasks.BadRowAction.REFUSE, tasks.BadRowAction.REFUSE)
 
     def _map(self, values: dict[str, str]) -> Any:
@@ -115,7 +115,7 @@ class Waggle:
         return self._dataset.validation.RequiredColumns(is_sft, "chosen" in row, False, self._empty, self._empty)
 
     def _settings(self, columns: Any, name: str, file_type: str | None = None) -> Any:
-        tasks = self._root.executor.task
+        tasks = self._root.executor.prompt.task
         rest = (columns, self._empty, *self._limits)
         return tasks.Dataset(name, tasks.DataFormat.valueOf(file_type), *rest) if file_type else tasks.Table(name, "", *rest)
 
@@ -133,12 +133,14 @@ class Waggle:
 
     def as_trl(self, row: Row, *, assistant_only: bool = False) -> list[Tokens]:
         """Returns the sequences of a row under `preprocessing: trl`, without Spark."""
-        node, tasks = self._json.readTree(json.dumps(row)), self._root.executor.task
+        node, tasks = self._json.readTree(json.dumps(row)), self._root.executor.prompt.task
         settings = self._settings(self._dataset.format.DatasetFormats.inferred(self._dataset.schema.Schema().add(node)), "rows")
         rules = tasks.Preprocessing.Trl(True, assistant_only, True, tasks.Packing.NONE, tasks.Packing.NONE, 0, 0)
         needs = self._needs(row)
         reader = self._dataset.validation.TrlReader(settings, rules, needs)
-        stored = self._root.executor.tokenizer.MaskedTokens.store(reader.sequences(node, self._prompts), reader.problem(node))
+        stored = self._root.executor.text.tokenizer.MaskedTokens.store(
+            reader.sequences(node, self._prompts), reader.problem(node)
+        )
         return self._sequences(settings, needs, stored)
 
     def of_source(self, spark: Any, source: Any, first: Row, snapshot: str) -> list[list[Tokens]]:

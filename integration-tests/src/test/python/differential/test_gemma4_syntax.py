@@ -98,7 +98,7 @@ class Gemma4:
         problem = self.root.common.data.Problem("id", "", chat, "", extra)
         self.prompts.validate(problem)
         passages = self.prompts.conversation(problem, messages[-1]["content"])
-        return self.java.plain(self.root.executor.tokenizer.MaskedTokens.of(passages))
+        return self.java.plain(self.root.executor.text.tokenizer.MaskedTokens.of(passages))
 
     def assistant_only(self, messages: list[Json], variables: Json) -> Json:
         tree = self.root.common.storage.Json.parse

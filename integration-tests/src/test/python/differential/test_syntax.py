@@ -107,7 +107,7 @@ class JavaClasses:
         java, common, executor = waggle.jvm.java, waggle.jvm.org.waggle.common, waggle.jvm.org.waggle.executor
         self.HashMap, self.ArrayList, self.ChatRecipe = java.util.HashMap, java.util.ArrayList, common.recipe.PromptRecipe.Chat
         self.Chat, self.Observation, self.split = common.data.Chat, common.data.Observation, common.data.Reasoning.split
-        self.EpisodeFormat, self.prompts = executor.prompt.EpisodeFormat, executor.policy.TokenizerCache.prompts
+        self.EpisodeFormat, self.prompts = executor.prompt.EpisodeFormat, executor.model.policy.TokenizerCache.prompts
         self.ints = java.lang.Class.forName("[I")
         storage = common.storage.Json
         self._parse, self._as, self._line = storage.parse, getattr(storage, "as"), storage.line

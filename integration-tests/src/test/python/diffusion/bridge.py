@@ -47,7 +47,7 @@ class Bridge:
             )
             queries, denoiser = (
                 self._jvm.java.util.Collections.singletonList(query),
-                opened.policy().session(self._root.executor.policy.GeneratorSpec(1)).denoiser(),
+                opened.policy().session(self._root.executor.model.policy.GeneratorSpec(1)).denoiser(),
             )
             gradients = denoiser.latentGradients(queries, self._array(self._jvm.float, [self._floats(slope)], 0))
             return self._tensor(denoiser.predict(queries)[0]), self._tensor(gradients[0])

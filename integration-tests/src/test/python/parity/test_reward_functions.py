@@ -229,7 +229,7 @@ def test_functions_of_a_script_and_its_modules_run_where_those_are_missing(waggl
     )
     for index, entry in enumerate([*working, broken]):
         archive = tmp_path / f"{index}.zip"
-        archive.write_bytes(waggle.jvm.org.waggle.executor.python.PythonCode.read(entry["file"]).archive())
+        archive.write_bytes(waggle.jvm.org.waggle.executor.call.python.PythonCode.read(entry["file"]).archive())
         entry["file"] = str(archive)
     shutil.rmtree(project)
 

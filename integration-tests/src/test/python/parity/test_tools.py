@@ -19,7 +19,7 @@ from support.cli import ROOT, SPARK, to_jsonl
 from support.tool_models import save_tool_model
 
 with pytest.MonkeyPatch.context() as patch:
-    patch.syspath_prepend(ROOT / "executor/src/main/resources/org/waggle/executor/python")
+    patch.syspath_prepend(ROOT / "executor/src/main/resources/org/waggle/executor/call/python")
     # A new file under src/main would make the launcher run Maven, perhaps while another suite does.
     patch.setattr(sys, "dont_write_bytecode", True)
     from waggle_worker.errors import UsageError

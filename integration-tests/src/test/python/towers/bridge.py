@@ -23,7 +23,7 @@ class Vision:
         self._jvm, self._root, self._folder = waggle.jvm, waggle.jvm.org.waggle, folder
         files = self._jvm.java.util.HashMap()
         files.update({name: (folder / name).read_text() for name in FILES if (folder / name).exists()})
-        self.java = self._root.executor.image.VisionPlugin.of(files).get()
+        self.java = self._root.executor.prompt.image.VisionPlugin.of(files).get()
 
     def pixels(self, file: bytes) -> np.ndarray:
         """Returns the tower's input, [tiles, 3, height, width]."""
@@ -37,7 +37,7 @@ class Vision:
         dtype = self._root.common.data.Precision.valueOf(precision)
         device = optional.empty() if gpu is None else optional.of(gpu)
         settings = engine.ComputeSettings(device, 1, 1, 32, engine.Activations.KEPT, dtype)
-        source = self._root.executor.policy.WeightPieces(self._weights(), self.java.tower().layout().size(), dtype)
+        source = self._root.executor.model.policy.WeightPieces(self._weights(), self.java.tower().layout().size(), dtype)
         with closing(engine.loaded.TorchModule.open(self.java.tower(), settings, source)) as module:
             yield module
 

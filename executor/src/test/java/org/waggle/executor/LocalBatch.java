@@ -10,8 +10,8 @@ import org.waggle.common.data.GroupSummary;
 import org.waggle.common.data.Moments;
 import org.waggle.common.data.Quantile;
 import org.waggle.common.data.ScoredGroup;
-import org.waggle.executor.advantage.MappableBatch;
-import org.waggle.executor.gradient.TokenCounter;
+import org.waggle.executor.learn.advantage.MappableBatch;
+import org.waggle.executor.learn.gradient.TokenCounter;
 
 /** A batch whose groups are all in memory. */
 public record LocalBatch(List<ScoredGroup> scored, Map<GroupId, Set<Integer>> trained) implements MappableBatch {

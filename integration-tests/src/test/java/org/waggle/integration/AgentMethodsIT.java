@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.data.TrainingSequence;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 import org.waggle.integration.component.RecordingObjective;
 
 /** The methods of {@code plugins/agents} on a chat model and an environment from outside that plugin. */

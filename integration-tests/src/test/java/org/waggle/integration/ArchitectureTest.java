@@ -141,7 +141,7 @@ class ArchitectureTest {
 
     @Test
     void onlyEngineAndTokenizerKnowTensors() {
-        onlyIn("ai.djl..", "org.waggle.executor.engine..", "org.waggle.executor.tokenizer..");
+        onlyIn("ai.djl..", "org.waggle.executor.engine..", "org.waggle.executor.text.tokenizer..");
     }
 
     @Test

@@ -33,7 +33,7 @@ import org.waggle.driver.table.FileRows;
 import org.waggle.driver.train.phase.PhasePlugin;
 import org.waggle.executor.BuiltinPlugin;
 import org.waggle.executor.model.Models;
-import org.waggle.executor.tokenizer.ReservedExtra;
+import org.waggle.executor.text.tokenizer.ReservedExtra;
 
 /** From a short recipe and its files or table to the snapshot and its summary. */
 @ExtendWith(SharedSpark.class)

@@ -29,15 +29,15 @@ import org.waggle.common.spi.Task;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.validation.Consumers;
 import org.waggle.driver.dataset.validation.RequiredColumns;
-import org.waggle.executor.task.Addition;
-import org.waggle.executor.task.BadRowAction;
-import org.waggle.executor.task.DataFormat;
-import org.waggle.executor.task.Dataset;
-import org.waggle.executor.task.Decontamination;
-import org.waggle.executor.task.DerivedTask;
-import org.waggle.executor.task.HeldOut;
-import org.waggle.executor.task.Preprocessing;
-import org.waggle.executor.tokenizer.Truncation;
+import org.waggle.executor.prompt.task.Addition;
+import org.waggle.executor.prompt.task.BadRowAction;
+import org.waggle.executor.prompt.task.DataFormat;
+import org.waggle.executor.prompt.task.Dataset;
+import org.waggle.executor.prompt.task.Decontamination;
+import org.waggle.executor.prompt.task.DerivedTask;
+import org.waggle.executor.prompt.task.HeldOut;
+import org.waggle.executor.prompt.task.Preprocessing;
+import org.waggle.executor.text.tokenizer.Truncation;
 
 /** Training problems that give held-out ones away. */
 @ExtendWith(SharedSpark.class)

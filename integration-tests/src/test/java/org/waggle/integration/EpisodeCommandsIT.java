@@ -24,7 +24,7 @@ import org.waggle.common.episode.Trajectory;
 import org.waggle.common.storage.Json;
 import org.waggle.driver.table.RunTables;
 import org.waggle.driver.train.store.RolloutTable;
-import org.waggle.executor.task.Query;
+import org.waggle.executor.prompt.task.Query;
 import org.waggle.ml.PolicyModel;
 
 /** Episodes outside the training loop: in commands, DataFrames and the report. */

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.waggle.common.data.TrainingSequence;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 import org.waggle.integration.component.RecordingObjective;
 
 /** Training on episodes of the environment {@code counter}, from chats with a system message and several turns. */

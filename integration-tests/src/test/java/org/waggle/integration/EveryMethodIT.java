@@ -30,7 +30,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.run.resolve.RunResolutionContext;
 import org.waggle.driver.train.phase.PhasePlugin;
 import org.waggle.executor.BuiltinPlugin;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 import org.waggle.flow.FlowPlugin;
 import org.waggle.integration.component.RecordingObjective;
 import org.yaml.snakeyaml.Yaml;

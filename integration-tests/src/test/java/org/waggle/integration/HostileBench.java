@@ -22,9 +22,9 @@ import org.waggle.common.swarm.TrustRecipe;
 import org.waggle.common.swarm.Unverifiable;
 import org.waggle.driver.observe.metrics.MetricsLine;
 import org.waggle.driver.train.swarm.Meet;
+import org.waggle.executor.prompt.task.Addition;
 import org.waggle.executor.swarm.OffPolicy;
 import org.waggle.executor.swarm.Uniform;
-import org.waggle.executor.task.Addition;
 
 /**
  * Three jobs that meet in a folder, each going on from the same policy, once among themselves and once with five

@@ -34,7 +34,7 @@ import org.waggle.common.swarm.Identity;
 import org.waggle.common.swarm.Member;
 import org.waggle.common.swarm.PeerFolder;
 import org.waggle.driver.train.swarm.Meet;
-import org.waggle.executor.task.Addition;
+import org.waggle.executor.prompt.task.Addition;
 
 /**
  * Five malicious swarm members, each publishing eight signed groups per second: wrong answers; valid problems with

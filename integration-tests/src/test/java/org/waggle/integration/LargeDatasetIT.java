@@ -28,7 +28,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.scan.Scans;
 import org.waggle.driver.dataset.source.FileSchemaInference;
 import org.waggle.driver.spark.SparkTypes;
-import org.waggle.executor.task.DataFormat;
+import org.waggle.executor.prompt.task.DataFormat;
 
 /** Datasets that are large enough for check to take a sample, and for tasks to detect their columns. */
 @Tag("scale")

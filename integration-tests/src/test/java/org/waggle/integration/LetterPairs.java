@@ -15,7 +15,7 @@ import org.waggle.common.data.Preference;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
-import org.waggle.executor.task.Query;
+import org.waggle.executor.prompt.task.Query;
 import org.waggle.testbeds.letter.GoldValues;
 import org.waggle.testbeds.letter.LetterValues;
 

@@ -19,13 +19,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.storage.UserEnvironment;
 import org.waggle.driver.observe.metrics.MetricsLine;
-import org.waggle.executor.inference.ModelLoader;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.ModelChoice;
 import org.waggle.executor.model.ModelSource;
 import org.waggle.executor.model.export.ExportDtype;
 import org.waggle.executor.model.export.ModelExport;
-import org.waggle.executor.policy.InitialWeights;
+import org.waggle.executor.model.policy.InitialWeights;
+import org.waggle.executor.rollout.inference.ModelLoader;
 
 /** A low-rank adapter: trained, saved, resumed and exported. */
 @ExtendWith(SharedSpark.class)

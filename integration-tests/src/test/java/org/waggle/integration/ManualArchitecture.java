@@ -12,8 +12,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.waggle.executor.tokenizer.CharacterTokenizer;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.text.tokenizer.CharacterTokenizer;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /**
  * The architecture that {@code docs/guides/models.md} adds, built from that page's code.

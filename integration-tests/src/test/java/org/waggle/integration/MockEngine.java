@@ -23,14 +23,14 @@ import org.waggle.common.spi.Sampler;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.engine.ComputeSettings;
-import org.waggle.executor.gradient.TrainerScores;
+import org.waggle.executor.learn.gradient.TrainerScores;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.ModelFolder;
 import org.waggle.executor.model.QuantizedModels;
+import org.waggle.executor.model.policy.InitialWeights;
+import org.waggle.executor.model.policy.OpenPolicy;
+import org.waggle.executor.model.policy.SlotPlanner;
 import org.waggle.executor.model.storage.StoredWeights;
-import org.waggle.executor.policy.InitialWeights;
-import org.waggle.executor.policy.OpenPolicy;
-import org.waggle.executor.policy.SlotPlanner;
 import org.waggle.executor.rollout.CollectedRollout;
 
 /** The model behind a {@link MockVllm}. A response is a function of the loaded weights and the request. */

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.scan.Scans;
 import org.waggle.driver.dataset.source.FileSchemaInference;
-import org.waggle.executor.task.DataFormat;
+import org.waggle.executor.prompt.task.DataFormat;
 
 /** The columns of Parquet files are detected like a table's, and Spark starts only if their values decide. */
 class ParquetColumnsIT {

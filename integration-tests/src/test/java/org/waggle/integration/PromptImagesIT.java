@@ -24,10 +24,10 @@ import org.waggle.common.data.Problem;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.snapshot.SnapshotTask;
 import org.waggle.driver.dataset.validation.RequiredColumns;
-import org.waggle.executor.image.ProblemImages;
-import org.waggle.executor.task.BadRowAction;
-import org.waggle.executor.task.HeldOut;
-import org.waggle.executor.task.Table;
+import org.waggle.executor.prompt.image.ProblemImages;
+import org.waggle.executor.prompt.task.BadRowAction;
+import org.waggle.executor.prompt.task.HeldOut;
+import org.waggle.executor.prompt.task.Table;
 
 /** The images of Spark's sources reach a snapshot. The differential suite trains on them. */
 @ExtendWith(SharedSpark.class)

@@ -32,8 +32,8 @@ import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.TokenDerivatives;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.ModelFolder;
-import org.waggle.executor.policy.OpenPolicy;
-import org.waggle.executor.policy.WeightPieces;
+import org.waggle.executor.model.policy.OpenPolicy;
+import org.waggle.executor.model.policy.WeightPieces;
 
 /**
  * A published checkpoint with reference values of transformers beside it ({@code golden.json},

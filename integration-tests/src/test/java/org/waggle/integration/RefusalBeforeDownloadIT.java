@@ -32,7 +32,7 @@ import org.waggle.common.storage.UserEnvironment;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.driver.table.TableTraining;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
-import org.waggle.executor.hub.ModelCache;
+import org.waggle.executor.host.hub.ModelCache;
 import org.waggle.executor.model.ModelSource;
 
 /** A run that cannot fit is refused before the weights of its Hub models are downloaded. */

@@ -27,10 +27,10 @@ import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.train.phase.PhasePlugin;
-import org.waggle.executor.task.BadRowAction;
-import org.waggle.executor.task.HeldOut;
-import org.waggle.executor.task.Query;
-import org.waggle.executor.task.Table;
+import org.waggle.executor.prompt.task.BadRowAction;
+import org.waggle.executor.prompt.task.HeldOut;
+import org.waggle.executor.prompt.task.Query;
+import org.waggle.executor.prompt.task.Table;
 import org.yaml.snakeyaml.Yaml;
 
 /** What queries see of two samples of a problem, and the methods that stand on it. */

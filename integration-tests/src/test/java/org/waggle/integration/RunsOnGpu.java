@@ -15,7 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.data.Precision;
 import org.waggle.common.recipe.OptimizerRecipe;
 import org.waggle.common.recipe.ScheduleRecipe;
-import org.waggle.executor.architecture.LlamaConfig;
 import org.waggle.executor.engine.Activations;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.DeviceShard;
@@ -25,14 +24,15 @@ import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.TokenDerivatives;
 import org.waggle.executor.engine.TokenScores;
+import org.waggle.executor.engine.optimizer.AdamW;
+import org.waggle.executor.engine.optimizer.FlatRange;
+import org.waggle.executor.engine.optimizer.OptimizerShard;
 import org.waggle.executor.engine.runtime.Libtorch;
 import org.waggle.executor.model.Model;
-import org.waggle.executor.optimizer.AdamW;
-import org.waggle.executor.optimizer.FlatRange;
-import org.waggle.executor.optimizer.OptimizerShard;
-import org.waggle.executor.policy.DummyModel;
-import org.waggle.executor.policy.OpenPolicy;
-import org.waggle.executor.policy.WeightPieces;
+import org.waggle.executor.model.architecture.LlamaConfig;
+import org.waggle.executor.model.policy.DummyModel;
+import org.waggle.executor.model.policy.OpenPolicy;
+import org.waggle.executor.model.policy.WeightPieces;
 
 /** Tests that need a GPU, its driver and a CUDA build of libtorch, and fail without them. */
 class RunsOnGpu {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.data.TrainingSequence;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 import org.waggle.integration.component.RecordingObjective;
 
 /** Text-to-SQL on tables of Spark's catalog and on files. */

@@ -50,7 +50,7 @@ import org.waggle.executor.engine.DeviceShard;
 import org.waggle.executor.engine.DeviceValues;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.Models;
-import org.waggle.executor.policy.PolicyCache;
+import org.waggle.executor.model.policy.PolicyCache;
 
 /** Runs that hold their state as on a GPU, with a processor for it, have the bytes of those that hold it in arrays. */
 @Tag("slow")

@@ -13,7 +13,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.failure.Secrets;
 import org.waggle.driver.cli.training.StopNotice;
 import org.waggle.driver.spark.files.ClusterFailures;
-import org.waggle.executor.guard.MissingCode;
+import org.waggle.executor.call.guard.MissingCode;
 import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
 import picocli.CommandLine.IParameterExceptionHandler;

@@ -7,7 +7,7 @@ import java.util.List;
 import org.waggle.common.failure.RunException;
 import org.waggle.driver.spark.Release;
 import org.waggle.driver.spark.Versions;
-import org.waggle.executor.hub.CacheUse;
+import org.waggle.executor.host.hub.CacheUse;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;

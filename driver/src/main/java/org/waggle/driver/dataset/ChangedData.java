@@ -38,11 +38,11 @@ import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.OnExecutor;
 import org.waggle.driver.spark.files.DriverFiles;
 import org.waggle.executor.model.Models;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.task.DerivedTask;
-import org.waggle.executor.task.HeldOut;
-import org.waggle.executor.task.RowTask;
-import org.waggle.executor.task.Table;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.prompt.task.DerivedTask;
+import org.waggle.executor.prompt.task.HeldOut;
+import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.prompt.task.Table;
 
 /**
  * Finds the datasets whose rows are no longer those that a run stored, so that resuming can say that it ignores them.

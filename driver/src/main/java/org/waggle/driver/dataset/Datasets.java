@@ -33,12 +33,12 @@ import org.waggle.driver.dataset.validation.DataRules;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.dataset.validation.RowStatus;
 import org.waggle.driver.spark.HadoopSettings;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.task.DerivedTask;
-import org.waggle.executor.task.HeldOut;
-import org.waggle.executor.task.RowTask;
-import org.waggle.executor.task.Table;
-import org.waggle.executor.task.Unpaired;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.prompt.task.DerivedTask;
+import org.waggle.executor.prompt.task.HeldOut;
+import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.prompt.task.Table;
+import org.waggle.executor.prompt.task.Unpaired;
 
 /** Opens the datasets of recipes by snapshotting their rows. Recipes without a dataset are left unchanged. */
 public final class Datasets {

@@ -18,7 +18,7 @@ import org.waggle.driver.report.chart.Chart;
 import org.waggle.driver.report.chart.Chart.Range;
 import org.waggle.driver.report.chart.ChartPainter;
 import org.waggle.driver.report.chart.ChartSeries;
-import org.waggle.executor.evaluator.Drift;
+import org.waggle.executor.score.evaluator.Drift;
 
 /** The charts of a report, in reading order. */
 record Plots(RunMetrics run) {

@@ -6,7 +6,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.waggle.common.data.Chat;
 import org.waggle.common.storage.Json;
-import org.waggle.executor.image.ImageMessages;
+import org.waggle.executor.prompt.image.ImageMessages;
 
 /** Formats prompts for display. */
 public final class PromptText {

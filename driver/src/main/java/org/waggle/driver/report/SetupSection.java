@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.waggle.driver.report.chart.Page;
-import org.waggle.executor.task.Table;
+import org.waggle.executor.prompt.task.Table;
 
 /**
  * Names a run's models, data and rewards. It reads the recipe as plain keys, so it loads no plugin or user code.

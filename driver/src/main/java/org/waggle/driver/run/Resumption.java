@@ -25,7 +25,7 @@ import org.waggle.driver.run.input.StoredPaths;
 import org.waggle.driver.run.preflight.CodeCheck;
 import org.waggle.driver.train.phase.PhasePlugin;
 import org.waggle.driver.train.plan.Lengths;
-import org.waggle.executor.python.PythonCode;
+import org.waggle.executor.call.python.PythonCode;
 
 /**
  * A stored run with the overrides that resume it. Its new length, its corrected code and what its trackers get are

@@ -20,7 +20,7 @@ import org.waggle.driver.run.journal.RunJournal;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.train.recovery.LostState;
 import org.waggle.driver.train.recovery.ResumeHint;
-import org.waggle.executor.vllm.NoServerException;
+import org.waggle.executor.rollout.vllm.NoServerException;
 
 /** What a run does when it fails or is stopped: it saves what it can, and says how to continue. */
 final class RunFailure {

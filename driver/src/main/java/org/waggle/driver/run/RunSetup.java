@@ -40,7 +40,7 @@ import org.waggle.driver.train.phase.RunRules;
 import org.waggle.driver.train.plan.Lengths;
 import org.waggle.executor.model.Models;
 import org.waggle.executor.model.RewardModels;
-import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.model.policy.ModelSpec;
 
 /**
  * Creates the folder of a new run. The recipe is written last, so a failed start leaves no run behind.

@@ -32,7 +32,7 @@ import org.waggle.driver.train.stage.device.CpuStage;
 import org.waggle.driver.train.stage.device.DeterminismStage;
 import org.waggle.driver.train.stage.device.GpuStage;
 import org.waggle.executor.model.Model;
-import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.model.policy.ModelSpec;
 
 /** The summary printed when a run starts or resumes: its size and folder, and hints about its data and hardware. */
 record StartupSummary(JavaSparkContext spark, Recipe recipe, RunFolder folder, Storage storage, RunConsole console) {

@@ -72,9 +72,9 @@ import org.waggle.driver.train.recovery.ResumeHint;
 import org.waggle.driver.train.recovery.StateProtection;
 import org.waggle.driver.train.rollout.Exchange;
 import org.waggle.driver.train.stage.SampleStore;
+import org.waggle.executor.call.python.PythonCode;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.Models;
-import org.waggle.executor.python.PythonCode;
 
 /** Starts or resumes a run, and writes its recipe, metrics, rollouts, checkpoints and report to its folder. */
 public final class TrainingRun {

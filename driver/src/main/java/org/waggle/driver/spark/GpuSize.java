@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 import org.apache.spark.SparkConf;
 import org.waggle.common.failure.RunException;
 import org.waggle.executor.engine.runtime.Libtorch;
-import org.waggle.executor.natives.CudaDriver;
+import org.waggle.executor.host.natives.CudaDriver;
 
 /** The GPU memory that a run is planned for, in bytes; 0 stands for no GPU. */
 public final class GpuSize {

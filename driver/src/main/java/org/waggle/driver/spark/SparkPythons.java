@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.apache.spark.SparkEnv;
-import org.waggle.executor.cuda.PythonHost;
-import org.waggle.executor.cuda.Pythons;
+import org.waggle.executor.host.cuda.PythonHost;
+import org.waggle.executor.host.cuda.Pythons;
 
 /**
  * Gives an executor the Python of {@code spark.pyspark.python}, and then the driver's, which clusters often have at the

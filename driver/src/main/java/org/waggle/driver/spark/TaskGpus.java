@@ -16,7 +16,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.message.Term;
 import org.waggle.executor.engine.runtime.Libtorch;
 import org.waggle.executor.engine.runtime.UnusedGpu;
-import org.waggle.executor.natives.CudaDriver;
+import org.waggle.executor.host.natives.CudaDriver;
 
 /**
  * The GPUs of executors and tasks. On a cluster, Spark assigns them. In local mode, a stage's partitions take the GPUs

@@ -8,8 +8,8 @@ import org.apache.spark.sql.types.StructType;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.table.TableColumns.Resolved;
-import org.waggle.executor.inference.InferenceModel;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.rollout.inference.InferenceModel;
 
 /**
  * The column whose completions are scored.

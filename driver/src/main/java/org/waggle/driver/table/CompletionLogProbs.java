@@ -15,12 +15,12 @@ import org.waggle.driver.table.RowsWithColumns.Result;
 import org.waggle.executor.engine.Activations;
 import org.waggle.executor.engine.GpuMemory;
 import org.waggle.executor.engine.TokenBatch;
-import org.waggle.executor.gradient.CompletionEncoder;
-import org.waggle.executor.image.ProblemImages;
-import org.waggle.executor.inference.InferenceModel;
-import org.waggle.executor.policy.OpenPolicy;
-import org.waggle.executor.policy.SlotPlanner;
-import org.waggle.executor.tokenizer.ReservedExtra;
+import org.waggle.executor.learn.gradient.CompletionEncoder;
+import org.waggle.executor.model.policy.OpenPolicy;
+import org.waggle.executor.model.policy.SlotPlanner;
+import org.waggle.executor.prompt.image.ProblemImages;
+import org.waggle.executor.rollout.inference.InferenceModel;
+import org.waggle.executor.text.tokenizer.ReservedExtra;
 
 /**
  * Sums the log-probabilities of each row's completion, including the token that ends it.

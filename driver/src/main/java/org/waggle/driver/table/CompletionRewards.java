@@ -9,9 +9,9 @@ import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.run.memory.inference.MemoryAdvice;
 import org.waggle.driver.table.RowsWithColumns.Input;
 import org.waggle.driver.table.RowsWithColumns.Result;
-import org.waggle.executor.policy.OpenPolicy;
-import org.waggle.executor.policy.SlotPlanner;
-import org.waggle.executor.reward.model.ModelReward;
+import org.waggle.executor.model.policy.OpenPolicy;
+import org.waggle.executor.model.policy.SlotPlanner;
+import org.waggle.executor.score.reward.model.ModelReward;
 
 /**
  * Scores each row's completion with a reward model. Rows are not batched, so that none affects another's rounding.

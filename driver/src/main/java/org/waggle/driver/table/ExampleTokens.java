@@ -14,16 +14,16 @@ import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.dataset.validation.TrlReader;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.executor.model.ModelSource;
-import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.prompt.Prompts;
 import org.waggle.executor.prompt.TokenizerEdits;
-import org.waggle.executor.task.BadRowAction;
-import org.waggle.executor.task.HeldOut;
-import org.waggle.executor.task.Packing;
-import org.waggle.executor.task.Preprocessing;
-import org.waggle.executor.task.Table;
-import org.waggle.executor.tokenizer.MaskedTokens;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.prompt.task.BadRowAction;
+import org.waggle.executor.prompt.task.HeldOut;
+import org.waggle.executor.prompt.task.Packing;
+import org.waggle.executor.prompt.task.Preprocessing;
+import org.waggle.executor.prompt.task.Table;
+import org.waggle.executor.text.tokenizer.MaskedTokens;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /** Tokenizes SFT rows outside a run, exactly as {@link Preprocessing.Trl} does in one, for a script's data collator. */
 public final class ExampleTokens {

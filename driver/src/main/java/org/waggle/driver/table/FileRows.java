@@ -26,10 +26,10 @@ import org.waggle.driver.dataset.source.ParquetRows;
 import org.waggle.driver.dataset.source.Source;
 import org.waggle.driver.dataset.source.TableSchemaInference;
 import org.waggle.driver.spark.HadoopSettings;
-import org.waggle.executor.task.BadRowAction;
-import org.waggle.executor.task.DataFormat;
-import org.waggle.executor.task.HeldOut;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.BadRowAction;
+import org.waggle.executor.prompt.task.DataFormat;
+import org.waggle.executor.prompt.task.HeldOut;
+import org.waggle.executor.prompt.task.RowTask;
 
 /** The rows of the data files that training would read from a path. */
 public final class FileRows {
@@ -95,8 +95,8 @@ public final class FileRows {
                 .orElse(rows);
     }
 
-    private org.waggle.executor.task.Dataset task(Map<String, String> columns) {
-        return new org.waggle.executor.task.Dataset(
+    private org.waggle.executor.prompt.task.Dataset task(Map<String, String> columns) {
+        return new org.waggle.executor.prompt.task.Dataset(
                 path,
                 format,
                 columns,

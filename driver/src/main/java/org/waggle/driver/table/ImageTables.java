@@ -9,7 +9,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.source.TableSchemaInference;
 import org.waggle.driver.run.resolve.ModelFacts;
 import org.waggle.driver.spark.HadoopSettings;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.RowTask;
 
 /**
  * Finds a table's image column. Needed when the caller names the prompt column, which turns off the recipe's own column

@@ -4,8 +4,8 @@ import java.util.function.Consumer;
 import org.slf4j.LoggerFactory;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.warning.Warning;
+import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.unread.GenerationSettings;
-import org.waggle.executor.policy.ModelSpec;
 
 /** Writes the hints of batch inference, which has no console, to the driver's log. */
 public final class InferenceHints {

@@ -23,8 +23,8 @@ import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.dataset.validation.ReservedValues;
 import org.waggle.driver.table.RowsWithColumns.Input;
 import org.waggle.driver.table.RowsWithColumns.Result;
-import org.waggle.executor.image.ImageFile;
-import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.model.policy.OpenPolicy;
+import org.waggle.executor.prompt.image.ImageFile;
 
 /**
  * Turns rows into requests for completions.

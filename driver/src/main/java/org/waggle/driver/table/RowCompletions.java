@@ -4,8 +4,8 @@ import java.util.List;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.driver.table.RowsWithColumns.Input;
 import org.waggle.driver.table.RowsWithColumns.Result;
-import org.waggle.executor.policy.OpenPolicy;
-import org.waggle.executor.policy.SlotPlanner;
+import org.waggle.executor.model.policy.OpenPolicy;
+import org.waggle.executor.model.policy.SlotPlanner;
 import org.waggle.executor.rollout.CollectedRollout;
 
 /** Generates the completions of each row. */

@@ -12,9 +12,9 @@ import org.waggle.driver.run.resolve.RunResolutionContext;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.table.RowsWithColumns.Input;
 import org.waggle.driver.table.RowsWithColumns.Result;
-import org.waggle.executor.inference.EpisodeRunner;
-import org.waggle.executor.policy.OpenPolicy;
-import org.waggle.executor.policy.SlotPlanner;
+import org.waggle.executor.model.policy.OpenPolicy;
+import org.waggle.executor.model.policy.SlotPlanner;
+import org.waggle.executor.rollout.inference.EpisodeRunner;
 
 /** Runs the episodes of each row. An episode's last turn is its answer. */
 record RowEpisodes(Requests requests, SamplingSettings settings, EpisodeRunner runner) implements RowsWithColumns.Work {

@@ -23,9 +23,9 @@ import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.dataset.validation.RequiredColumnsCheck;
 import org.waggle.driver.dataset.validation.ReservedValues;
 import org.waggle.driver.run.evaluation.TextScorer;
-import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.model.policy.TokenizerCache;
+import org.waggle.executor.prompt.task.RowTask;
 import org.waggle.executor.score.ScoreWorker;
-import org.waggle.executor.task.RowTask;
 
 /**
  * Scores the rows of a partition, each as a group of one. A row holds a struct of the values that are read, the

@@ -18,11 +18,11 @@ import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.table.RowsWithColumns.Input;
 import org.waggle.driver.table.RowsWithColumns.Result;
-import org.waggle.executor.policy.OpenPolicy;
-import org.waggle.executor.policy.SlotPlanner;
+import org.waggle.executor.model.policy.OpenPolicy;
+import org.waggle.executor.model.policy.SlotPlanner;
 import org.waggle.executor.prompt.ForcedText;
+import org.waggle.executor.prompt.task.RowTask;
 import org.waggle.executor.score.SamplerRunner;
-import org.waggle.executor.task.RowTask;
 
 /** Generates the completions of each row with a sampler of the user's choice. */
 record RowSearch(Requests requests, SamplerRunner runner) implements RowsWithColumns.Work {

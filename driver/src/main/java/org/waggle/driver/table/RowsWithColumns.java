@@ -23,11 +23,11 @@ import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.run.memory.inference.InferencePlan;
 import org.waggle.driver.run.memory.inference.MemoryAdvice;
 import org.waggle.driver.run.memory.inference.SharedGpu;
-import org.waggle.executor.inference.InferenceModel;
-import org.waggle.executor.inference.SharedModels;
-import org.waggle.executor.policy.OpenPolicy;
-import org.waggle.executor.policy.PolicyCache;
-import org.waggle.executor.policy.SlotPlanner;
+import org.waggle.executor.model.policy.OpenPolicy;
+import org.waggle.executor.model.policy.PolicyCache;
+import org.waggle.executor.model.policy.SlotPlanner;
+import org.waggle.executor.rollout.inference.InferenceModel;
+import org.waggle.executor.rollout.inference.SharedModels;
 
 /**
  * The rows of a partition with the columns of a {@link Result} appended. Only one batch of rows is held at a time,

@@ -19,7 +19,7 @@ import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.files.DriverFiles;
 import org.waggle.driver.train.store.RolloutTable;
 import org.waggle.executor.model.RunFolders;
-import org.waggle.executor.task.Query;
+import org.waggle.executor.prompt.task.Query;
 
 /**
  * Exposes a run's metrics and rollouts as DataFrames, and copies the files of the RL environment that its model may
@@ -68,7 +68,7 @@ public final class RunTables {
         return spark.sql(rolloutsQuery());
     }
 
-    /** Returns one row per turn of an episode; see {@link org.waggle.executor.task.RolloutTurns}. */
+    /** Returns one row per turn of an episode; see {@link org.waggle.executor.prompt.task.RolloutTurns}. */
     public Dataset<Row> turns() {
         return spark.sql(Query.over(rolloutsQuery(), "TABLE turns"));
     }

@@ -16,12 +16,12 @@ import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.train.context.StopSignal;
 import org.waggle.driver.train.rollout.StepMetrics;
-import org.waggle.executor.hub.CacheUse;
-import org.waggle.executor.inference.ModelLoader;
+import org.waggle.executor.host.hub.CacheUse;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.ModelChoice;
 import org.waggle.executor.model.Models;
 import org.waggle.executor.model.RunFolders;
+import org.waggle.executor.rollout.inference.ModelLoader;
 
 /**
  * Evaluates a model as a training would, without training or writing a run, in a Spark session that the caller owns.

@@ -28,10 +28,10 @@ import org.waggle.driver.dataset.source.Source;
 import org.waggle.driver.dataset.source.TableSchemaInference;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.spark.HadoopSettings;
-import org.waggle.executor.inference.InferenceModel;
-import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.prompt.ChatTemplate;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.rollout.inference.InferenceModel;
 
 /**
  * The columns of a table that batch inference reads.

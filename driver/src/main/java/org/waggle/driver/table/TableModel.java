@@ -40,18 +40,18 @@ import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.spark.Versions;
 import org.waggle.driver.spark.files.ClusterResources;
 import org.waggle.driver.table.RowsWithColumns.Layout;
-import org.waggle.executor.inference.EpisodeRunner;
-import org.waggle.executor.inference.InferenceModel;
-import org.waggle.executor.inference.ModelLoader;
 import org.waggle.executor.model.ModelChoice;
 import org.waggle.executor.model.export.ModelExport;
+import org.waggle.executor.model.policy.SlotPlanner;
+import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.model.storage.SnapshotPaths;
 import org.waggle.executor.model.storage.StoredWeights;
-import org.waggle.executor.policy.SlotPlanner;
-import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.prompt.ForcedText;
+import org.waggle.executor.prompt.task.RolloutTurns;
+import org.waggle.executor.rollout.inference.EpisodeRunner;
+import org.waggle.executor.rollout.inference.InferenceModel;
+import org.waggle.executor.rollout.inference.ModelLoader;
 import org.waggle.executor.score.SamplerRunner;
-import org.waggle.executor.task.RolloutTurns;
 
 /**
  * Batch inference on DataFrames, with columns inferred and prompts built as in training. On CPUs, a result depends only

@@ -32,12 +32,12 @@ import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.spark.files.ClusterResources;
 import org.waggle.driver.table.TableColumns.Resolved;
 import org.waggle.driver.train.phase.PhasePlugin;
-import org.waggle.executor.episode.EnvironmentReward;
-import org.waggle.executor.inference.ComponentModels;
-import org.waggle.executor.reward.Finished;
-import org.waggle.executor.reward.Length;
+import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.rollout.episode.EnvironmentReward;
+import org.waggle.executor.rollout.inference.ComponentModels;
 import org.waggle.executor.score.ScoreWorker;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.score.reward.Finished;
+import org.waggle.executor.score.reward.Length;
 
 /**
  * Measures the reward of the completions that {@link TableModel} has added to a table.

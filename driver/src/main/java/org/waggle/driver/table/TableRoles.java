@@ -19,7 +19,7 @@ import org.waggle.driver.dataset.format.InferenceRows;
 import org.waggle.driver.dataset.source.TableSchemaInference;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.table.TableColumns.Resolved;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.RowTask;
 
 /**
  * Assigns roles, such as prompt or ground truth, to the columns of a table through {@link TableSchemaInference}. Used

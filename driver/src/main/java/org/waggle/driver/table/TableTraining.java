@@ -45,7 +45,7 @@ import org.waggle.driver.spark.Versions;
 import org.waggle.driver.train.context.StopSignal;
 import org.waggle.driver.train.context.Termination;
 import org.waggle.driver.train.phase.PhasePlugin;
-import org.waggle.executor.hub.CacheUse;
+import org.waggle.executor.host.hub.CacheUse;
 import org.waggle.executor.model.RunFolders;
 
 /**

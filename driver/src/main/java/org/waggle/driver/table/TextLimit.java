@@ -2,7 +2,7 @@ package org.waggle.driver.table;
 
 import org.waggle.common.data.Problem;
 import org.waggle.driver.dataset.schema.BadRow;
-import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.model.policy.OpenPolicy;
 
 /**
  * Rejects a text that is clearly too long for the context without tokenizing it, which takes seconds for every few

@@ -23,10 +23,10 @@ import org.waggle.common.recipe.RewardRecipe;
 import org.waggle.common.spi.StepContext;
 import org.waggle.driver.cli.option.RecipeOptions;
 import org.waggle.driver.run.evaluation.TextScorer;
-import org.waggle.executor.guard.Guarded;
-import org.waggle.executor.reward.judge.ChatServer;
+import org.waggle.executor.call.guard.Guarded;
 import org.waggle.executor.score.ChannelWorker;
 import org.waggle.executor.score.ScoreWorker;
+import org.waggle.executor.score.reward.judge.ChatServer;
 
 /** A judge that answers in words, behind a server; what its words are worth doesn't depend on where they come from. */
 @Tag("slow")

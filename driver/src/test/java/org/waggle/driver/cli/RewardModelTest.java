@@ -33,7 +33,7 @@ import org.waggle.executor.engine.ScoredToken;
 import org.waggle.executor.engine.config.ClassifierConfig;
 import org.waggle.executor.model.Models;
 import org.waggle.executor.model.RewardModels;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /** Scores of imported models are those of transformers 5.23; scores of end-of-turn models are those of 57434d2c. */
 @Tag("slow")

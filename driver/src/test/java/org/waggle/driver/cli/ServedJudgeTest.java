@@ -32,10 +32,10 @@ import org.waggle.common.recipe.FailedReward;
 import org.waggle.common.recipe.RewardRecipe;
 import org.waggle.common.spi.StepContext;
 import org.waggle.driver.cli.option.RecipeOptions;
-import org.waggle.executor.guard.Guarded;
-import org.waggle.executor.reward.judge.ChatServer;
+import org.waggle.executor.call.guard.Guarded;
 import org.waggle.executor.score.ChannelWorker;
 import org.waggle.executor.score.ScoreWorker;
+import org.waggle.executor.score.reward.judge.ChatServer;
 
 /** What an LLM judge sends to a server, and how it copes with the ways in which servers differ. */
 @Tag("slow")

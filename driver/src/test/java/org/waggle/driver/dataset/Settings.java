@@ -1,10 +1,10 @@
 package org.waggle.driver.dataset;
 
 import java.util.Map;
-import org.waggle.executor.task.BadRowAction;
-import org.waggle.executor.task.DataFormat;
-import org.waggle.executor.task.Dataset;
-import org.waggle.executor.task.HeldOut;
+import org.waggle.executor.prompt.task.BadRowAction;
+import org.waggle.executor.prompt.task.DataFormat;
+import org.waggle.executor.prompt.task.Dataset;
+import org.waggle.executor.prompt.task.HeldOut;
 
 /** Builds dataset settings for tests. */
 public final class Settings {

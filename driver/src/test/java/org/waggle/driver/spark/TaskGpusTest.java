@@ -7,8 +7,8 @@ import java.util.concurrent.Callable;
 import org.apache.spark.SparkConf;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.spi.Reward;
-import org.waggle.executor.guard.Guarded;
-import org.waggle.executor.reward.Finished;
+import org.waggle.executor.call.guard.Guarded;
+import org.waggle.executor.score.reward.Finished;
 
 class TaskGpusTest {
     /** A plugin's wrapper around a reward model has a time limit by default, and so runs on a pooled thread. */

@@ -12,7 +12,7 @@ import org.waggle.common.architecture.Weight;
 import org.waggle.common.architecture.Weight.Role;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
-import org.waggle.executor.optimizer.FlatRange;
+import org.waggle.executor.engine.optimizer.FlatRange;
 
 /**
  * The layout of a LoRA adapter's parameters in one flat float32 vector: A and then B for each target, in the order of

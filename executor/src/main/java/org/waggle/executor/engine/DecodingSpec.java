@@ -1,7 +1,7 @@
 package org.waggle.executor.engine;
 
 import org.waggle.common.spi.DecodingSession;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /**
  * The settings of a session that decodes text.

@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.waggle.common.data.Precision;
 import org.waggle.common.recipe.OptimizerRecipe;
+import org.waggle.executor.engine.optimizer.AdamW;
+import org.waggle.executor.engine.optimizer.FlatRange;
+import org.waggle.executor.engine.optimizer.GradientValues;
+import org.waggle.executor.engine.optimizer.OptimizerShard;
+import org.waggle.executor.engine.optimizer.TrainedShard;
 import org.waggle.executor.engine.runtime.Tensors;
 import org.waggle.executor.engine.runtime.TorchArguments;
 import org.waggle.executor.engine.runtime.TorchRuntime;
-import org.waggle.executor.optimizer.AdamW;
-import org.waggle.executor.optimizer.FlatRange;
-import org.waggle.executor.optimizer.GradientValues;
-import org.waggle.executor.optimizer.OptimizerShard;
-import org.waggle.executor.optimizer.TrainedShard;
 
 /**
  * A shard of a model's weights and AdamW moments, held on the compute device.

@@ -15,9 +15,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.waggle.executor.engine.optimizer.GradientValues;
 import org.waggle.executor.engine.runtime.Tensors;
 import org.waggle.executor.engine.runtime.TorchArguments;
-import org.waggle.executor.optimizer.GradientValues;
 
 /**
  * A handle to a range of a named float32 vector in libtorch's memory, on the compute device. Spark caches, sizes and

@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.waggle.common.architecture.Weight;
 import org.waggle.common.architecture.Weight.Role;
-import org.waggle.executor.optimizer.FlatRange;
+import org.waggle.executor.engine.optimizer.FlatRange;
 
 /** The offsets of a model's parameters in one flat vector. Names and shapes are those of Hugging Face. */
 public final class ParameterLayout {

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongBinaryOperator;
-import org.waggle.executor.optimizer.FlatRange;
+import org.waggle.executor.engine.optimizer.FlatRange;
 
 /**
  * Where the values of a flat vector are among the vectors of a model's parts. Several parts may hold a value, such as

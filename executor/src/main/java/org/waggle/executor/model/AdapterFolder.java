@@ -31,18 +31,18 @@ import org.waggle.executor.engine.ParameterLayout;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.SavedModules;
 import org.waggle.executor.engine.config.ClassifierConfig;
-import org.waggle.executor.hub.HubId;
+import org.waggle.executor.host.hub.HubId;
 import org.waggle.executor.model.lora.LoraTargets;
 import org.waggle.executor.model.peft.AdapterConfig;
 import org.waggle.executor.model.peft.AdapterModules;
 import org.waggle.executor.model.peft.AdapterTensors;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.model.storage.BaseFingerprint;
 import org.waggle.executor.model.storage.MultimodalNames;
 import org.waggle.executor.model.storage.StoredWeights;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.prompt.ChatTemplate;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /**
  * A LoRA adapter as PEFT saves it: {@code adapter_config.json}, {@code adapter_model.safetensors}, and the tokenizer

@@ -11,8 +11,8 @@ import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.engine.ParameterLayout;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.TextShape;
+import org.waggle.executor.model.policy.InitialWeights;
 import org.waggle.executor.model.storage.StoredTensors;
-import org.waggle.executor.policy.InitialWeights;
 
 /** Finds the tensors of an adapter that only repeat its base model, as PEFT's {@code save_embedding_layers} writes. */
 final class BaseCopies {

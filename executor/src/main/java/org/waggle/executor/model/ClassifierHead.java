@@ -14,10 +14,10 @@ import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.config.ClassifierConfig;
 import org.waggle.executor.engine.network.NetworkShape;
+import org.waggle.executor.model.policy.InitialWeights;
+import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.storage.StoredTensors;
 import org.waggle.executor.model.storage.StoredWeights;
-import org.waggle.executor.policy.InitialWeights;
-import org.waggle.executor.policy.ModelSpec;
 
 /** Gives a model the parts of a classification head that its checkpoint lacks. */
 final class ClassifierHead {

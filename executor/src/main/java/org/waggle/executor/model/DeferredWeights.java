@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.apache.hadoop.fs.Path;
 import org.jspecify.annotations.Nullable;
-import org.waggle.executor.hub.HubId;
+import org.waggle.executor.host.hub.HubId;
 import org.waggle.executor.model.DriverSnapshots.Cached;
 import org.waggle.executor.model.storage.AbsentWeights;
 import org.waggle.executor.model.storage.SnapshotPaths;

@@ -4,11 +4,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.waggle.common.storage.Storage;
-import org.waggle.executor.hub.CacheUse;
-import org.waggle.executor.hub.HubDownloader;
-import org.waggle.executor.hub.HubEnvironment;
-import org.waggle.executor.hub.HubId;
-import org.waggle.executor.hub.ModelCache;
+import org.waggle.executor.host.hub.CacheUse;
+import org.waggle.executor.host.hub.HubDownloader;
+import org.waggle.executor.host.hub.HubEnvironment;
+import org.waggle.executor.host.hub.HubId;
+import org.waggle.executor.host.hub.ModelCache;
 
 /**
  * Gets Hub models on the driver. A model in the Hugging Face cache is read in place. Others are downloaded to that

@@ -14,14 +14,14 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.engine.config.ModelConfig;
-import org.waggle.executor.hub.HubDownloader;
-import org.waggle.executor.hub.HubEnvironment;
-import org.waggle.executor.hub.HubId;
+import org.waggle.executor.host.hub.HubDownloader;
+import org.waggle.executor.host.hub.HubEnvironment;
+import org.waggle.executor.host.hub.HubId;
 import org.waggle.executor.model.peft.AdapterConfig;
 import org.waggle.executor.model.storage.BaseFingerprint;
 import org.waggle.executor.model.storage.SnapshotPaths;
 import org.waggle.executor.prompt.ChatTemplate;
-import org.waggle.executor.tokenizer.TokenizerFiles;
+import org.waggle.executor.text.tokenizer.TokenizerFiles;
 
 /**
  * Finds hub models in the cache, and downloads the files that they lack.

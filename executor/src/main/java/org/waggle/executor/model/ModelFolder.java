@@ -29,18 +29,18 @@ import org.waggle.executor.engine.config.ModelConfig;
 import org.waggle.executor.engine.config.QuantizationConfig;
 import org.waggle.executor.model.fourbit.PackedTensor;
 import org.waggle.executor.model.peft.AdapterConfig;
+import org.waggle.executor.model.policy.Modality;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.TokenizerCache;
+import org.waggle.executor.model.policy.ValueHead;
 import org.waggle.executor.model.storage.BaseFingerprint;
 import org.waggle.executor.model.storage.MultimodalNames;
 import org.waggle.executor.model.storage.StoredTensors;
 import org.waggle.executor.model.storage.StoredWeights;
 import org.waggle.executor.model.unread.UnreadWeights;
-import org.waggle.executor.policy.Modality;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.TokenizerCache;
-import org.waggle.executor.policy.ValueHead;
 import org.waggle.executor.prompt.ChatTemplate;
-import org.waggle.executor.tokenizer.Tokenizer;
-import org.waggle.executor.tokenizer.TokenizerFiles;
+import org.waggle.executor.text.tokenizer.Tokenizer;
+import org.waggle.executor.text.tokenizer.TokenizerFiles;
 
 /**
  * A model in Hugging Face layout: {@code config.json}, {@code model.safetensors} or several files with an index,

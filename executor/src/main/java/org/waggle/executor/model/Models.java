@@ -30,11 +30,11 @@ import org.waggle.executor.model.lora.PaddedAdapter;
 import org.waggle.executor.model.lora.PromptTuning;
 import org.waggle.executor.model.peft.AdapterConfig;
 import org.waggle.executor.model.peft.AdapterModules;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.RandomAdapter;
+import org.waggle.executor.model.policy.ValueHead;
 import org.waggle.executor.model.unread.GenerationSettings;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.RandomAdapter;
-import org.waggle.executor.policy.ValueHead;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /** Opens and validates a recipe's models. */
 public final class Models {

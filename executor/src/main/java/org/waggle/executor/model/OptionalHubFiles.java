@@ -16,9 +16,9 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Json;
 import org.waggle.common.warning.Warning;
 import org.waggle.common.warning.WarningKind;
-import org.waggle.executor.hub.HubDownloader;
-import org.waggle.executor.hub.HubEnvironment;
-import org.waggle.executor.hub.HubId;
+import org.waggle.executor.host.hub.HubDownloader;
+import org.waggle.executor.host.hub.HubEnvironment;
+import org.waggle.executor.host.hub.HubId;
 import org.waggle.executor.model.storage.BaseFingerprint;
 import org.waggle.executor.prompt.ChatTemplate;
 

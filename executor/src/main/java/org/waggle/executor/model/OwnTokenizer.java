@@ -19,13 +19,13 @@ import org.waggle.common.warning.Warning;
 import org.waggle.common.warning.WarningKind;
 import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.model.peft.AdapterConfig;
+import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.model.storage.BaseFingerprint;
 import org.waggle.executor.model.storage.MultimodalNames;
-import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.prompt.TokenizerEdits;
-import org.waggle.executor.tokenizer.Tokenizer;
-import org.waggle.executor.tokenizer.UntrustedJson;
+import org.waggle.executor.text.tokenizer.Tokenizer;
+import org.waggle.executor.text.tokenizer.UntrustedJson;
 
 /**
  * Resolves an adapter's tokenizer. The files in the adapter's folder take precedence, because it was trained with them

@@ -17,12 +17,12 @@ import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.model.fourbit.PackedTensor;
 import org.waggle.executor.model.lora.LoraTargets;
+import org.waggle.executor.model.policy.InitialWeights;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.QuantizedLayers;
 import org.waggle.executor.model.storage.AbsentWeights;
 import org.waggle.executor.model.storage.StoredTensors;
 import org.waggle.executor.model.storage.StoredWeights;
-import org.waggle.executor.policy.InitialWeights;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.QuantizedLayers;
 
 /** Decides which of a model's layers are held in 4 bits, and in which format. */
 public final class QuantizedModels {

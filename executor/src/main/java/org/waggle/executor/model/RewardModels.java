@@ -12,11 +12,11 @@ import org.waggle.common.spi.Objective;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.engine.ScoredToken;
 import org.waggle.executor.engine.config.ClassifierConfig;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.TokenizerCache;
-import org.waggle.executor.task.Preprocessing;
-import org.waggle.executor.task.RowTask;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.TokenizerCache;
+import org.waggle.executor.prompt.task.Preprocessing;
+import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /** Decides the scored token and the padding token of the reward models that a run trains. */
 public final class RewardModels {

@@ -13,7 +13,7 @@ import org.waggle.common.recipe.Quantization;
 import org.waggle.common.recipe.resolve.StoredPrompts;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.engine.config.ClassifierConfig;
-import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.prompt.ChatTemplate;
 
 /**

@@ -8,8 +8,8 @@ import org.waggle.common.data.Chat;
 import org.waggle.common.data.Problem;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.RunException;
-import org.waggle.executor.tokenizer.ReservedExtra;
-import org.waggle.executor.tokenizer.UntrustedJson;
+import org.waggle.executor.text.tokenizer.ReservedExtra;
+import org.waggle.executor.text.tokenizer.UntrustedJson;
 
 /** Builds a problem's chat and stored completions as the JSON that chat templates take. */
 final class ChatJson {

@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.ToolFormat;
-import org.waggle.executor.image.ImageProcessor;
-import org.waggle.executor.jinja.Template;
-import org.waggle.executor.tokenizer.DeclaredTokens;
-import org.waggle.executor.tokenizer.Tokenizer;
-import org.waggle.executor.tokenizer.UntrustedJson;
+import org.waggle.executor.prompt.image.ImageProcessor;
+import org.waggle.executor.text.jinja.Template;
+import org.waggle.executor.text.tokenizer.DeclaredTokens;
+import org.waggle.executor.text.tokenizer.Tokenizer;
+import org.waggle.executor.text.tokenizer.UntrustedJson;
 
 /**
  * A model's chat template, from {@code chat_template.jinja} or {@code chat_template} in {@code tokenizer_config.json},

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import java.util.function.Function;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.RunException;
-import org.waggle.executor.image.ImageMessages;
+import org.waggle.executor.prompt.image.ImageMessages;
 
 /** Message content as a list of typed parts, which the chat templates of multimodal models take. */
 final class ContentParts {

@@ -3,7 +3,7 @@ package org.waggle.executor.prompt;
 import java.util.Arrays;
 import java.util.Optional;
 import org.waggle.common.failure.RunException;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /**
  * Tokenizes text that follows other text. On its own it would count as the start of a document, where SentencePiece

@@ -15,12 +15,12 @@ import org.waggle.common.data.ToolCall;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.RunException;
 import org.waggle.executor.prompt.ToolDialect.Source;
-import org.waggle.executor.toolcall.BareJson;
-import org.waggle.executor.toolcall.CallSyntax;
-import org.waggle.executor.toolcall.MarkedJson;
-import org.waggle.executor.toolcall.PythonicCalls;
-import org.waggle.executor.toolcall.TaggedJson;
-import org.waggle.executor.toolcall.WrittenCall;
+import org.waggle.executor.text.toolcall.BareJson;
+import org.waggle.executor.text.toolcall.CallSyntax;
+import org.waggle.executor.text.toolcall.MarkedJson;
+import org.waggle.executor.text.toolcall.PythonicCalls;
+import org.waggle.executor.text.toolcall.TaggedJson;
+import org.waggle.executor.text.toolcall.WrittenCall;
 
 /**
  * Detects a chat template's tool calling format (its dialect) by rendering a conversation with a tool, a call and a

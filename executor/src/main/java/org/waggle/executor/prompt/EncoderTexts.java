@@ -3,8 +3,8 @@ package org.waggle.executor.prompt;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import org.waggle.common.data.Problem;
 import org.waggle.common.recipe.EncoderInput;
-import org.waggle.executor.tokenizer.EncodedTexts;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.text.tokenizer.EncodedTexts;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /** Tokenizes a prompt and its completion as the input of an encoder. */
 final class EncoderTexts {

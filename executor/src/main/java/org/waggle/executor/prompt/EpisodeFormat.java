@@ -19,11 +19,11 @@ import org.waggle.common.data.Reasoning;
 import org.waggle.common.data.ToolCall;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.RunException;
-import org.waggle.executor.image.ProblemImages;
-import org.waggle.executor.tokenizer.ControlTokens;
-import org.waggle.executor.tokenizer.Tokenizer;
-import org.waggle.executor.toolcall.CallBlock;
-import org.waggle.executor.toolcall.TurnParser;
+import org.waggle.executor.prompt.image.ProblemImages;
+import org.waggle.executor.text.tokenizer.ControlTokens;
+import org.waggle.executor.text.tokenizer.Tokenizer;
+import org.waggle.executor.text.toolcall.CallBlock;
+import org.waggle.executor.text.toolcall.TurnParser;
 
 /**
  * Encodes the parts of an episode that the policy does not sample, and parses those that it does. Sampled tokens are

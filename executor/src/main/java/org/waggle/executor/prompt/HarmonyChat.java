@@ -8,8 +8,8 @@ import org.waggle.common.data.Action;
 import org.waggle.common.data.Reasoning;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.storage.Json;
-import org.waggle.executor.tokenizer.Harmony;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.text.tokenizer.Harmony;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /** Prepares conversations for the template of a model with {@link Harmony}'s format, and leaves others unchanged. */
 final class HarmonyChat {

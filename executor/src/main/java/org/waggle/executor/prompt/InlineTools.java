@@ -7,8 +7,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
 import org.waggle.common.episode.Chats;
-import org.waggle.executor.jinja.Template;
-import org.waggle.executor.toolcall.PythonicCalls;
+import org.waggle.executor.text.jinja.Template;
+import org.waggle.executor.text.toolcall.PythonicCalls;
 
 /**
  * Writes tools into the text of messages, for chat templates without tool support: definitions into the system message,

@@ -2,7 +2,7 @@ package org.waggle.executor.prompt;
 
 import java.util.Arrays;
 import java.util.List;
-import org.waggle.executor.tokenizer.Passage;
+import org.waggle.executor.text.tokenizer.Passage;
 
 /**
  * Transformers' pooling for sequence classification: the score is read at the last non-padding token, even if the

@@ -6,7 +6,7 @@ import java.util.function.Function;
 import org.waggle.common.data.Chat;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.RunException;
-import org.waggle.executor.tokenizer.UntrustedJson;
+import org.waggle.executor.text.tokenizer.UntrustedJson;
 
 /** A final assistant message that the model continues, as with transformers' {@code continue_final_message}. */
 public final class Prefill {

@@ -13,11 +13,11 @@ import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.message.Term;
 import org.waggle.executor.engine.ImageIds;
-import org.waggle.executor.image.ImageMessages;
-import org.waggle.executor.image.ImageProcessor;
-import org.waggle.executor.image.ProblemImages;
-import org.waggle.executor.image.Vision;
-import org.waggle.executor.tokenizer.Passage;
+import org.waggle.executor.prompt.image.ImageMessages;
+import org.waggle.executor.prompt.image.ImageProcessor;
+import org.waggle.executor.prompt.image.ProblemImages;
+import org.waggle.executor.prompt.image.Vision;
+import org.waggle.executor.text.tokenizer.Passage;
 
 /**
  * Puts a problem's images into its prompt, in the steps of transformers' processors: the chat template writes a

@@ -5,9 +5,9 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.waggle.common.data.Problem;
-import org.waggle.executor.image.ProblemImages;
-import org.waggle.executor.image.Vision;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.prompt.image.ProblemImages;
+import org.waggle.executor.prompt.image.Vision;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /** Detects likely surprises in a model's input, such as special tokens in messages or a repeated EOS token. */
 public record PromptInspection(Prompts prompts) {

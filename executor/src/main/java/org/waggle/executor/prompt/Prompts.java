@@ -21,16 +21,16 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.EncoderInput;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.ToolFormat;
-import org.waggle.executor.image.ImageProcessor;
-import org.waggle.executor.image.ProblemImages;
-import org.waggle.executor.tokenizer.EncodedTexts;
-import org.waggle.executor.tokenizer.EncoderFormat;
-import org.waggle.executor.tokenizer.LengthLimit;
-import org.waggle.executor.tokenizer.MaskedTokens;
-import org.waggle.executor.tokenizer.Passage;
-import org.waggle.executor.tokenizer.ReservedExtra;
-import org.waggle.executor.tokenizer.Tokenizer;
-import org.waggle.executor.tokenizer.UntrustedJson;
+import org.waggle.executor.prompt.image.ImageProcessor;
+import org.waggle.executor.prompt.image.ProblemImages;
+import org.waggle.executor.text.tokenizer.EncodedTexts;
+import org.waggle.executor.text.tokenizer.EncoderFormat;
+import org.waggle.executor.text.tokenizer.LengthLimit;
+import org.waggle.executor.text.tokenizer.MaskedTokens;
+import org.waggle.executor.text.tokenizer.Passage;
+import org.waggle.executor.text.tokenizer.ReservedExtra;
+import org.waggle.executor.text.tokenizer.Tokenizer;
+import org.waggle.executor.text.tokenizer.UntrustedJson;
 
 /** Formats and tokenizes problems for a model. Every prompt is built here. */
 public final class Prompts {

@@ -7,9 +7,9 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.ModelRecipe;
-import org.waggle.executor.tokenizer.DeclaredTokens;
-import org.waggle.executor.tokenizer.Tokenizer;
-import org.waggle.executor.tokenizer.UntrustedJson;
+import org.waggle.executor.text.tokenizer.DeclaredTokens;
+import org.waggle.executor.text.tokenizer.Tokenizer;
+import org.waggle.executor.text.tokenizer.UntrustedJson;
 
 /**
  * Replaces a model's special tokens or chat template in its files, as TRL's trainers do. Checkpoints inherit the files.

@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.waggle.common.recipe.ToolFormat;
-import org.waggle.executor.toolcall.BareJson;
-import org.waggle.executor.toolcall.CallSyntax;
-import org.waggle.executor.toolcall.TaggedJson;
+import org.waggle.executor.text.toolcall.BareJson;
+import org.waggle.executor.text.toolcall.CallSyntax;
+import org.waggle.executor.text.toolcall.TaggedJson;
 
 /**
  * The format of a model's tool definitions and tool calls.

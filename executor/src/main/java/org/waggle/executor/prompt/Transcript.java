@@ -11,8 +11,8 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.message.Term;
-import org.waggle.executor.image.ImageMessages;
-import org.waggle.executor.image.ProblemImages;
+import org.waggle.executor.prompt.image.ImageMessages;
+import org.waggle.executor.prompt.image.ProblemImages;
 
 /**
  * Renders a conversation as plain text for a model that lacks the policy's chat template: an LLM judge or an encoder.

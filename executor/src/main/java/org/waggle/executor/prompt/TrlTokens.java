@@ -10,10 +10,10 @@ import java.util.stream.Stream;
 import org.waggle.common.data.Problem;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.RunException;
-import org.waggle.executor.image.ProblemImages;
-import org.waggle.executor.jinja.Template;
-import org.waggle.executor.tokenizer.MaskedTokens;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.prompt.image.ProblemImages;
+import org.waggle.executor.text.jinja.Template;
+import org.waggle.executor.text.tokenizer.MaskedTokens;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /**
  * Tokenizes as TRL's trainers do: a prompt and its completion as one text, whose completion starts where its tokens

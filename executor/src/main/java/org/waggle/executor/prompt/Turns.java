@@ -13,8 +13,8 @@ import java.util.stream.IntStream;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Json;
-import org.waggle.executor.tokenizer.Passage;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.text.tokenizer.Passage;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /**
  * Locates the assistant turns in a rendered conversation, since chat templates do not mark them. A turn is the text

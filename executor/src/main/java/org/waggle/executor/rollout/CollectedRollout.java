@@ -19,13 +19,13 @@ import org.waggle.common.spi.DecodingSession;
 import org.waggle.common.spi.Generator;
 import org.waggle.common.spi.Sampler;
 import org.waggle.common.spi.StepContext;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.OpenPolicy;
-import org.waggle.executor.policy.SlotPlanner;
-import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.OpenPolicy;
+import org.waggle.executor.model.policy.SlotPlanner;
+import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.prompt.ForcedText;
-import org.waggle.executor.sampler.ContinuousBatch;
-import org.waggle.executor.sampler.PlainSampler;
+import org.waggle.executor.rollout.sampler.ContinuousBatch;
+import org.waggle.executor.rollout.sampler.PlainSampler;
 
 /** A rollout that collects its sampler's completions in memory. */
 public final class CollectedRollout implements Sampler.Rollout {

@@ -3,7 +3,7 @@ package org.waggle.executor.rollout;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.failure.RunException;
-import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.prompt.Prompts;
 
 /**

@@ -17,11 +17,11 @@ import org.waggle.common.data.StopReason;
 import org.waggle.common.data.TokenTrace;
 import org.waggle.common.data.TrainingSequence;
 import org.waggle.common.spi.Task;
-import org.waggle.executor.gradient.CompletionEncoder;
-import org.waggle.executor.guard.Guarded;
-import org.waggle.executor.image.ImageGrid;
+import org.waggle.executor.call.guard.Guarded;
+import org.waggle.executor.learn.gradient.CompletionEncoder;
 import org.waggle.executor.prompt.Prompts;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.image.ImageGrid;
+import org.waggle.executor.prompt.task.RowTask;
 
 /**
  * Builds groups from a task's own completions: its preference pairs, chosen first, or else its demonstrations. They

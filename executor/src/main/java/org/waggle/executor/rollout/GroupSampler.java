@@ -5,8 +5,8 @@ import java.util.List;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.spi.Sampler;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.SlotPlanner;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.SlotPlanner;
 
 /** Fills groups with completions: single turns, or episodes in an environment. */
 public interface GroupSampler extends Serializable {

@@ -8,13 +8,13 @@ import org.waggle.common.data.Group;
 import org.waggle.common.data.GroupId;
 import org.waggle.common.spi.Generator;
 import org.waggle.common.spi.Sampler;
-import org.waggle.executor.image.ImageGrid;
-import org.waggle.executor.image.ImageProcessor;
-import org.waggle.executor.policy.GeneratorSpec;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.OpenPolicy;
-import org.waggle.executor.policy.SlotPlanner;
-import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.model.policy.GeneratorSpec;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.OpenPolicy;
+import org.waggle.executor.model.policy.SlotPlanner;
+import org.waggle.executor.model.policy.TokenizerCache;
+import org.waggle.executor.prompt.image.ImageGrid;
+import org.waggle.executor.prompt.image.ImageProcessor;
 
 /**
  * Samples groups for prompts that are tokenized already.

@@ -6,9 +6,9 @@ import org.waggle.common.data.Attachment;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.Reasoning;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.TokenizerCache;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.TokenizerCache;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /**
  * Decides from the tokens whether completions end inside their reasoning. Their text cannot always tell: it lacks tags

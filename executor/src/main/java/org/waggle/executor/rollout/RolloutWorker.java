@@ -14,13 +14,13 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Generator;
 import org.waggle.common.spi.Sampler;
 import org.waggle.common.spi.Task;
-import org.waggle.executor.guard.Guarded;
-import org.waggle.executor.image.ProblemImages;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.OpenPolicy;
-import org.waggle.executor.policy.SlotPlanner;
-import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.call.guard.Guarded;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.OpenPolicy;
+import org.waggle.executor.model.policy.SlotPlanner;
+import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.prompt.Prompts;
+import org.waggle.executor.prompt.image.ProblemImages;
 
 /**
  * Samples the groups of one lane, in a fixed order.

@@ -5,7 +5,7 @@ import org.waggle.common.data.Completion;
 import org.waggle.common.data.GroupId;
 import org.waggle.common.message.Term;
 import org.waggle.common.spi.Sampler;
-import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.call.guard.Guarded;
 
 /**
  * Validates a sampler's output.

@@ -6,11 +6,11 @@ import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.spi.Sampler;
-import org.waggle.executor.guard.Guarded;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.call.guard.Guarded;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.prompt.Prompts;
-import org.waggle.executor.sampler.PlainSampler;
+import org.waggle.executor.rollout.sampler.PlainSampler;
 
 /** Samples completions of one turn with a recipe's sampler, and validates them. */
 public record SingleTurns(Guarded<Sampler> sampler) implements GroupSampler {

@@ -19,7 +19,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.FailedReward;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
-import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.call.guard.Guarded;
 
 /**
  * Calls the reward channels. A failure is reported with the channel's name and the completion, and never counts as a

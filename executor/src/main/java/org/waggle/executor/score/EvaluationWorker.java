@@ -10,7 +10,7 @@ import org.waggle.common.data.GroupId;
 import org.waggle.common.data.LoggedMetrics;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.spi.Evaluator;
-import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.call.guard.Guarded;
 
 /**
  * Computes evaluation metrics on the executor that holds the completions, so that no text is transferred. If a reward

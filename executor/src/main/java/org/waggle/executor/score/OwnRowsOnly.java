@@ -13,9 +13,9 @@ import org.waggle.common.recipe.Components;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
 import org.waggle.common.spi.Verifier;
-import org.waggle.executor.reward.RewardWrapper;
-import org.waggle.executor.reward.external.TrlReward;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.score.reward.RewardWrapper;
+import org.waggle.executor.score.reward.external.TrlReward;
 
 /**
  * Skips a reward on the rows of a mixed dataset that lack what it checks, as if it returned None in TRL.

@@ -10,9 +10,9 @@ import org.waggle.common.data.Group;
 import org.waggle.common.data.GroupId;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Sampler;
-import org.waggle.executor.guard.Guarded;
-import org.waggle.executor.policy.OpenPolicy;
-import org.waggle.executor.policy.SlotPlanner;
+import org.waggle.executor.call.guard.Guarded;
+import org.waggle.executor.model.policy.OpenPolicy;
+import org.waggle.executor.model.policy.SlotPlanner;
 import org.waggle.executor.rollout.GroupSampling;
 import org.waggle.executor.rollout.SingleTurns;
 

@@ -23,10 +23,10 @@ import org.waggle.common.spi.Composer;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Sampler;
 import org.waggle.common.spi.StepContext;
-import org.waggle.executor.composer.WeightedSum;
-import org.waggle.executor.guard.Guarded;
-import org.waggle.executor.reward.external.FunctionReward;
+import org.waggle.executor.call.guard.Guarded;
 import org.waggle.executor.rollout.CandidateScorer;
+import org.waggle.executor.score.composer.WeightedSum;
+import org.waggle.executor.score.reward.external.FunctionReward;
 
 /**
  * Scores groups: every reward channel, then the composed reward.

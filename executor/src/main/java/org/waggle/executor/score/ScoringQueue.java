@@ -10,7 +10,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.waggle.common.data.Group;
 import org.waggle.common.spi.Reward;
-import org.waggle.executor.guard.Background;
+import org.waggle.executor.call.guard.Background;
 import org.waggle.executor.model.storage.ModelHost;
 
 /**

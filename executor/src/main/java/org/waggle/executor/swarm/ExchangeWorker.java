@@ -18,9 +18,9 @@ import org.waggle.common.data.SharedGroup;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Draw;
-import org.waggle.executor.guard.Guarded;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.call.guard.Guarded;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.prompt.Prompts;
 import org.waggle.executor.score.ScoreWorker;
 

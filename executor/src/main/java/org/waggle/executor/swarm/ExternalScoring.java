@@ -9,8 +9,8 @@ import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.data.TokenTrace;
 import org.waggle.common.data.TrainingSequence;
 import org.waggle.executor.engine.TokenScores;
-import org.waggle.executor.gradient.TrainerScores;
-import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.learn.gradient.TrainerScores;
+import org.waggle.executor.model.policy.OpenPolicy;
 
 /**
  * Computes the log-probabilities of external tokens under a node's policy on arrival, "as if the rollout was generated

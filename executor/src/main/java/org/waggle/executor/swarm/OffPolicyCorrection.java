@@ -3,7 +3,7 @@ package org.waggle.executor.swarm;
 import java.util.Arrays;
 import org.waggle.common.data.Completion;
 import org.waggle.common.failure.RunException;
-import org.waggle.executor.gradient.BehaviourPolicy;
+import org.waggle.executor.learn.gradient.BehaviourPolicy;
 
 /**
  * Applies the recipe's off-policy correction to completions sampled by another policy. The node's own completions have

@@ -17,12 +17,12 @@ import org.waggle.common.data.SharedGroup.SharedCompletion;
 import org.waggle.common.data.StopReason;
 import org.waggle.common.data.TokenTrace;
 import org.waggle.common.failure.RunException;
-import org.waggle.executor.image.ProblemImages;
-import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.prompt.Prompts;
+import org.waggle.executor.prompt.image.ProblemImages;
 import org.waggle.executor.rollout.ContextLengthCheck;
 import org.waggle.executor.rollout.ReasoningTokens;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /**
  * Tokenizes a shared group with the receiver's tokenizer. A completion that ended with the sender's EOS token ends with

@@ -23,8 +23,8 @@ import org.waggle.common.spi.ItemLoss;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.TokenArrays;
 import org.waggle.executor.Examples;
-import org.waggle.executor.objective.ClippedWeight;
-import org.waggle.executor.objective.SquaredError;
+import org.waggle.executor.learn.objective.ClippedWeight;
+import org.waggle.executor.learn.objective.SquaredError;
 
 /** What holds for all objectives; a module's test extends it with those of that module. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -2,14 +2,14 @@ package org.waggle.executor.contract;
 
 import java.util.stream.Stream;
 import org.waggle.common.spi.Reward;
-import org.waggle.executor.episode.EnvironmentReward;
-import org.waggle.executor.inference.ModelJudge;
-import org.waggle.executor.reward.ExactMatch;
-import org.waggle.executor.reward.Numeric;
-import org.waggle.executor.reward.external.HttpReward;
-import org.waggle.executor.reward.external.PythonReward;
-import org.waggle.executor.reward.external.TrlReward;
-import org.waggle.executor.reward.math.MathAnswer;
+import org.waggle.executor.rollout.episode.EnvironmentReward;
+import org.waggle.executor.rollout.inference.ModelJudge;
+import org.waggle.executor.score.reward.ExactMatch;
+import org.waggle.executor.score.reward.Numeric;
+import org.waggle.executor.score.reward.external.HttpReward;
+import org.waggle.executor.score.reward.external.PythonReward;
+import org.waggle.executor.score.reward.external.TrlReward;
+import org.waggle.executor.score.reward.math.MathAnswer;
 
 class RewardContractTest extends RewardContract {
     /** Services, Python processes, models and episodes have tests of their own. */

@@ -11,7 +11,7 @@ import org.waggle.common.data.GroupSummary;
 import org.waggle.common.data.Pick;
 import org.waggle.common.spi.Selector;
 import org.waggle.executor.Examples;
-import org.waggle.executor.selector.None;
+import org.waggle.executor.learn.selector.None;
 
 /** What holds for all selectors; a module's test extends it with those of that module. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

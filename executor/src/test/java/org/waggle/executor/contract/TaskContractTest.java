@@ -4,7 +4,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.waggle.common.recipe.RecipeTask;
 import org.waggle.common.spi.Task;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.RowTask;
 
 @Tag("slow")
 class TaskContractTest extends TaskContract {

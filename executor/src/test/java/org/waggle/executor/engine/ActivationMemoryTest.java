@@ -8,12 +8,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.Precision;
-import org.waggle.executor.architecture.LlamaConfig;
 import org.waggle.executor.engine.GradientPassProcess.Case;
 import org.waggle.executor.engine.config.ModelConfig;
 import org.waggle.executor.engine.network.Networks;
 import org.waggle.executor.engine.runtime.CpuArithmetic;
 import org.waggle.executor.engine.runtime.TorchRuntime;
+import org.waggle.executor.model.architecture.LlamaConfig;
 
 /** What a gradient pass is said to hold, and what it holds. */
 class ActivationMemoryTest {

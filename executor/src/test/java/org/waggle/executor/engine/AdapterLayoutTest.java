@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.architecture.Weight.Role;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
-import org.waggle.executor.architecture.LlamaConfig;
+import org.waggle.executor.model.architecture.LlamaConfig;
 
 class AdapterLayoutTest {
     private static final TextShape SHAPE = new LlamaConfig(10, 8, 12, 1, 2, 1, 4, 16, 10_000, 1e-5, true).shape();

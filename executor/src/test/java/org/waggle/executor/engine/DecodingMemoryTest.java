@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.Precision;
-import org.waggle.executor.architecture.LlamaConfig;
+import org.waggle.executor.model.architecture.LlamaConfig;
 
 /** What decoding is said to hold. */
 class DecodingMemoryTest {

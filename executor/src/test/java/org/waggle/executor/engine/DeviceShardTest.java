@@ -12,9 +12,9 @@ import org.junit.jupiter.api.Test;
 import org.waggle.common.data.Seed;
 import org.waggle.common.recipe.OptimizerRecipe;
 import org.waggle.common.recipe.ScheduleRecipe;
-import org.waggle.executor.optimizer.AdamW;
-import org.waggle.executor.optimizer.FlatRange;
-import org.waggle.executor.optimizer.OptimizerShard;
+import org.waggle.executor.engine.optimizer.AdamW;
+import org.waggle.executor.engine.optimizer.FlatRange;
+import org.waggle.executor.engine.optimizer.OptimizerShard;
 
 /** What a GPU does with the state, on a processor: the same calls of the same script. */
 class DeviceShardTest {

@@ -18,9 +18,9 @@ import java.util.stream.Stream;
 import org.waggle.common.architecture.RopeScaling;
 import org.waggle.common.architecture.RotaryEmbedding;
 import org.waggle.common.data.Precision;
-import org.waggle.executor.architecture.LlamaConfig;
-import org.waggle.executor.architecture.LlamaVariant;
-import org.waggle.executor.architecture.OptionalParameter;
+import org.waggle.executor.model.architecture.LlamaConfig;
+import org.waggle.executor.model.architecture.LlamaVariant;
+import org.waggle.executor.model.architecture.OptionalParameter;
 
 /** Measures what forward passes keep, in a separate process so that other tests do not affect its memory. */
 final class GradientPassProcess {

@@ -21,7 +21,7 @@ import org.waggle.executor.engine.network.Networks;
 import org.waggle.executor.engine.network.TestPolicies;
 import org.waggle.executor.engine.runtime.TorchRuntime;
 import org.waggle.executor.model.lora.LoraTargets;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /** With the CPU kernels, the families that the manual names compute the same on any instruction set. */
 @EnabledIf("hasKernels")

@@ -15,10 +15,10 @@ import org.waggle.common.architecture.Weight;
 import org.waggle.common.architecture.Weight.Role;
 import org.waggle.common.data.Precision;
 import org.waggle.common.failure.RunException;
-import org.waggle.executor.architecture.LlamaConfig;
 import org.waggle.executor.engine.config.ModelConfig;
 import org.waggle.executor.engine.network.TestPolicies;
 import org.waggle.executor.engine.runtime.TorchRuntime;
+import org.waggle.executor.model.architecture.LlamaConfig;
 
 /** The flat vector of parameters. */
 class ParameterLayoutTest {

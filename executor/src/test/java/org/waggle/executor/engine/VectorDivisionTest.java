@@ -13,7 +13,7 @@ import org.waggle.common.architecture.Weight.Role;
 import org.waggle.common.data.Seed;
 import org.waggle.executor.engine.VectorDivision.Duplicate;
 import org.waggle.executor.engine.VectorDivision.Run;
-import org.waggle.executor.optimizer.FlatRange;
+import org.waggle.executor.engine.optimizer.FlatRange;
 
 class VectorDivisionTest {
     private static final int SIZE = 24;

@@ -31,7 +31,7 @@ import org.waggle.common.weights.WeightFiles;
 import org.waggle.common.weights.WeightFilesWriter;
 import org.waggle.executor.model.peft.AdapterConfig;
 import org.waggle.executor.prompt.ChatTemplate;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /** Adapters as PEFT saves them; the one that is changed here has rank 4, alpha 8, three targets and three layers. */
 @Tag("slow")

@@ -27,7 +27,7 @@ import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.model.peft.AdapterConfig;
 import org.waggle.executor.prompt.ChatTemplate;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /**
  * Files of a model that somebody has damaged, each by a seeded change: opening them works, or fails with one message

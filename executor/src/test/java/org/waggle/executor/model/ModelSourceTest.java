@@ -22,11 +22,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.storage.UserEnvironment;
 import org.waggle.common.weights.WeightFiles;
-import org.waggle.executor.hub.HubCache;
-import org.waggle.executor.hub.HubEnvironment;
-import org.waggle.executor.hub.HubId;
-import org.waggle.executor.inference.ModelLoader;
+import org.waggle.executor.host.hub.HubCache;
+import org.waggle.executor.host.hub.HubEnvironment;
+import org.waggle.executor.host.hub.HubId;
 import org.waggle.executor.model.peft.AdapterConfig;
+import org.waggle.executor.rollout.inference.ModelLoader;
 
 /** A shell script stands in for Python with the client, and a folder for the hub. */
 @Tag("slow")

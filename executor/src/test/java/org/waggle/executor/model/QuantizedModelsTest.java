@@ -20,7 +20,7 @@ import org.waggle.common.recipe.Quantization;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.engine.FourBitMatrix;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
-import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.model.policy.ModelSpec;
 
 /** The parity suite compares the values with bitsandbytes. */
 class QuantizedModelsTest {

@@ -19,9 +19,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
-import org.waggle.executor.inference.ModelLoader;
 import org.waggle.executor.model.export.ExportDtype;
 import org.waggle.executor.model.export.ModelExport;
+import org.waggle.executor.rollout.inference.ModelLoader;
 
 @Tag("slow")
 class UnreadPartsTest {

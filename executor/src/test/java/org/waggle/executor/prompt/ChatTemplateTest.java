@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.waggle.common.failure.RunException;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 class ChatTemplateTest {
     private static final ObjectMapper JSON = new ObjectMapper();

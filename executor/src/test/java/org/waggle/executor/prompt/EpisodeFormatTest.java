@@ -15,7 +15,7 @@ import org.waggle.common.data.ToolCall;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.resolve.StoredPrompts;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 class EpisodeFormatTest {
     private static final Tokenizer TOKENIZER = Tokenizer.open(Path.of("src/test/resources/golden/models/llama-tied"));

@@ -3,8 +3,8 @@ package org.waggle.executor.prompt;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.waggle.executor.image.TinyVision.chat;
-import static org.waggle.executor.image.TinyVision.problem;
+import static org.waggle.executor.prompt.image.TinyVision.chat;
+import static org.waggle.executor.prompt.image.TinyVision.problem;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -20,14 +20,14 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.executor.engine.ImageIds;
-import org.waggle.executor.image.ImageProcessor;
-import org.waggle.executor.image.ProblemImages;
-import org.waggle.executor.image.TinyVision;
-import org.waggle.executor.policy.TokenizerCache;
-import org.waggle.executor.tokenizer.LengthLimit;
-import org.waggle.executor.tokenizer.MaskedTokens;
-import org.waggle.executor.tokenizer.Tokenizer;
-import org.waggle.executor.tokenizer.Truncation;
+import org.waggle.executor.model.policy.TokenizerCache;
+import org.waggle.executor.prompt.image.ImageProcessor;
+import org.waggle.executor.prompt.image.ProblemImages;
+import org.waggle.executor.prompt.image.TinyVision;
+import org.waggle.executor.text.tokenizer.LengthLimit;
+import org.waggle.executor.text.tokenizer.MaskedTokens;
+import org.waggle.executor.text.tokenizer.Tokenizer;
+import org.waggle.executor.text.tokenizer.Truncation;
 
 @ExtendWith(TinyVision.Installed.class)
 class PromptImagesTest {

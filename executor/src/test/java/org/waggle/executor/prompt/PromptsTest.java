@@ -14,8 +14,8 @@ import org.waggle.common.data.Chat;
 import org.waggle.common.data.Problem;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
-import org.waggle.executor.tokenizer.CharacterTokenizer;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.text.tokenizer.CharacterTokenizer;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 class PromptsTest {
     private static final String CHARACTERS = "12+=<>suy!f";

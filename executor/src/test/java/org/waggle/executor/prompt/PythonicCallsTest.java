@@ -16,7 +16,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.ToolCall;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.recipe.PromptRecipe;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /** LFM2's first chat template lists the tools, but leaves calls to the assistant's text. */
 class PythonicCallsTest {

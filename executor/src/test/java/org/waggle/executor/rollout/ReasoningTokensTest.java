@@ -11,7 +11,7 @@ import org.waggle.common.data.Completion;
 import org.waggle.common.data.Origin;
 import org.waggle.common.data.StopReason;
 import org.waggle.common.data.TokenTrace;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 class ReasoningTokensTest {
     /** The think tags are special tokens, which decoding removes; the other tags are ordinary ones. */

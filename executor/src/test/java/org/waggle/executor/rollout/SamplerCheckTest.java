@@ -16,8 +16,8 @@ import org.waggle.common.data.TokenTrace;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Sampler;
 import org.waggle.executor.Examples;
-import org.waggle.executor.guard.Guarded;
-import org.waggle.executor.sampler.PlainSampler;
+import org.waggle.executor.call.guard.Guarded;
+import org.waggle.executor.rollout.sampler.PlainSampler;
 
 class SamplerCheckTest {
     private static final GroupId GROUP = new GroupId(1, 0, 0);

@@ -22,9 +22,9 @@ import org.waggle.common.recipe.FailedReward;
 import org.waggle.common.spi.CompletionReward;
 import org.waggle.common.spi.Reward;
 import org.waggle.executor.Examples;
-import org.waggle.executor.composer.WeightedSum;
-import org.waggle.executor.evaluator.PassAtK;
-import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.call.guard.Guarded;
+import org.waggle.executor.score.composer.WeightedSum;
+import org.waggle.executor.score.evaluator.PassAtK;
 
 /** Samples 0, 1 and 2 say 5, x and 7; the channel {@code number} fails on x. */
 class FailedRewardTest {

@@ -13,9 +13,9 @@ import org.waggle.common.spi.CompletionVerifier;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.executor.Examples;
-import org.waggle.executor.reward.ExactMatch;
-import org.waggle.executor.reward.Finished;
-import org.waggle.executor.reward.math.MathAnswer;
+import org.waggle.executor.score.reward.ExactMatch;
+import org.waggle.executor.score.reward.Finished;
+import org.waggle.executor.score.reward.math.MathAnswer;
 
 class OwnRowsOnlyTest {
     private static final Reward MATH = new MathAnswer(UnfinishedReasoning.ZERO);

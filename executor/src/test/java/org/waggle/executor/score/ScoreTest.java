@@ -23,7 +23,7 @@ import org.waggle.common.spi.Composer;
 import org.waggle.common.spi.Evaluator;
 import org.waggle.common.spi.Reward;
 import org.waggle.executor.Examples;
-import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.call.guard.Guarded;
 import org.waggle.executor.score.EvaluationWorker.Measured;
 
 class ScoreTest {

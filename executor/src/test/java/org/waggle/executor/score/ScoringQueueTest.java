@@ -22,12 +22,12 @@ import org.waggle.common.spi.Evaluator;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
 import org.waggle.executor.Examples;
-import org.waggle.executor.evaluator.ByColumn;
-import org.waggle.executor.evaluator.CombinedEvaluator;
-import org.waggle.executor.evaluator.Greedy;
-import org.waggle.executor.evaluator.PassAtK;
-import org.waggle.executor.guard.Guarded;
-import org.waggle.executor.reward.Inverted;
+import org.waggle.executor.call.guard.Guarded;
+import org.waggle.executor.score.evaluator.ByColumn;
+import org.waggle.executor.score.evaluator.CombinedEvaluator;
+import org.waggle.executor.score.evaluator.Greedy;
+import org.waggle.executor.score.evaluator.PassAtK;
+import org.waggle.executor.score.reward.Inverted;
 
 class ScoringQueueTest {
     private record Concurrent(int concurrentGroups, Reward reward) implements Reward {

@@ -29,17 +29,17 @@ import org.waggle.common.recipe.FailedReward;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.spi.CompletionReward;
 import org.waggle.executor.Examples;
-import org.waggle.executor.architecture.LlamaConfig;
-import org.waggle.executor.composer.WeightedSum;
+import org.waggle.executor.call.guard.Guarded;
 import org.waggle.executor.engine.TextShape;
-import org.waggle.executor.guard.Guarded;
-import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.model.architecture.LlamaConfig;
+import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.score.ChannelWorker;
 import org.waggle.executor.score.ScoreWorker;
+import org.waggle.executor.score.composer.WeightedSum;
 import org.waggle.executor.swarm.ExchangeWorker.Examined;
-import org.waggle.executor.tokenizer.CharacterTokenizer;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.text.tokenizer.CharacterTokenizer;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /** A receiver whose tokens are single characters, from 2 on, of {@code 12+=<us>!}; 1 ends a sequence. */
 class ExchangeWorkerTest {

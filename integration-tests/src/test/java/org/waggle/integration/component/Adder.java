@@ -17,7 +17,7 @@ import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Episode;
 import org.waggle.common.spi.ToolEpisode;
 import org.waggle.common.storage.Json;
-import org.waggle.executor.tokenizer.ReservedExtra;
+import org.waggle.executor.text.tokenizer.ReservedExtra;
 
 /** One tool. The opening shows the row's columns; the problem {@code locked} cannot be opened. */
 @Doc("Adds two numbers.")

@@ -23,13 +23,13 @@ import org.waggle.driver.report.health.Hints;
 import org.waggle.driver.report.health.RewardHacking;
 import org.waggle.driver.run.memory.estimate.JudgePlan;
 import org.waggle.driver.train.phase.Reinforcement;
-import org.waggle.executor.advantage.GeneralizedAdvantage;
-import org.waggle.executor.objective.ActorCritic;
-import org.waggle.executor.objective.ClippedRatio;
-import org.waggle.executor.reward.judge.VerdictForm;
-import org.waggle.executor.selector.AboveThreshold;
-import org.waggle.executor.selector.BestOfGroup;
-import org.waggle.executor.task.Dataset;
+import org.waggle.executor.learn.advantage.GeneralizedAdvantage;
+import org.waggle.executor.learn.objective.ActorCritic;
+import org.waggle.executor.learn.objective.ClippedRatio;
+import org.waggle.executor.learn.selector.AboveThreshold;
+import org.waggle.executor.learn.selector.BestOfGroup;
+import org.waggle.executor.prompt.task.Dataset;
+import org.waggle.executor.score.reward.judge.VerdictForm;
 import org.waggle.research.judge.VerdictReward;
 
 /** Defaults and hints that depend on a phase's model, its rewards and the phases before it. */

@@ -20,7 +20,7 @@ import org.waggle.driver.cli.dryrun.RunPlan;
 import org.waggle.driver.recipe.ShippedRecipe;
 import org.waggle.driver.run.memory.PlacedRun;
 import org.waggle.driver.run.memory.estimate.RunMemory;
-import org.waggle.executor.allocator.Fixed;
+import org.waggle.executor.rollout.allocator.Fixed;
 
 class RunPlanTest {
     private static List<String> plan(String... overrides) throws IOException {

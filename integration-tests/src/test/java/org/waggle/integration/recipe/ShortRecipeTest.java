@@ -2,7 +2,7 @@ package org.waggle.integration.recipe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.waggle.executor.objective.KlEstimator.K3;
+import static org.waggle.executor.learn.objective.KlEstimator.K3;
 
 import java.util.List;
 import java.util.Map;
@@ -21,19 +21,19 @@ import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.driver.recipe.ShippedRecipe;
 import org.waggle.driver.train.phase.Reinforcement;
-import org.waggle.executor.advantage.GroupMean;
-import org.waggle.executor.advantage.GroupMean.Deviation;
-import org.waggle.executor.allocator.DynamicSampling;
-import org.waggle.executor.allocator.Fixed;
-import org.waggle.executor.composer.WeightedSum;
-import org.waggle.executor.evaluator.Greedy;
-import org.waggle.executor.objective.Aggregation;
-import org.waggle.executor.objective.ClippedRatio;
-import org.waggle.executor.objective.ClippedWeight;
-import org.waggle.executor.reward.Numeric;
-import org.waggle.executor.task.DataFormat;
-import org.waggle.executor.task.Dataset;
-import org.waggle.executor.task.HeldOut;
+import org.waggle.executor.learn.advantage.GroupMean;
+import org.waggle.executor.learn.advantage.GroupMean.Deviation;
+import org.waggle.executor.learn.objective.Aggregation;
+import org.waggle.executor.learn.objective.ClippedRatio;
+import org.waggle.executor.learn.objective.ClippedWeight;
+import org.waggle.executor.prompt.task.DataFormat;
+import org.waggle.executor.prompt.task.Dataset;
+import org.waggle.executor.prompt.task.HeldOut;
+import org.waggle.executor.rollout.allocator.DynamicSampling;
+import org.waggle.executor.rollout.allocator.Fixed;
+import org.waggle.executor.score.composer.WeightedSum;
+import org.waggle.executor.score.evaluator.Greedy;
+import org.waggle.executor.score.reward.Numeric;
 
 /** What a recipe means that leaves out what has a default. */
 @Tag("slow")

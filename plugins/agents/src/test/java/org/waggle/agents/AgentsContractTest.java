@@ -19,12 +19,12 @@ import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Task;
 import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.executor.Examples;
-import org.waggle.executor.composer.WeightedSum;
 import org.waggle.executor.contract.ComponentContract;
 import org.waggle.executor.contract.ComposerContract;
 import org.waggle.executor.contract.TaskContract;
-import org.waggle.executor.episode.EnvironmentReward;
-import org.waggle.executor.reward.Regex;
+import org.waggle.executor.rollout.episode.EnvironmentReward;
+import org.waggle.executor.score.composer.WeightedSum;
+import org.waggle.executor.score.reward.Regex;
 
 /** The contracts of the extension points, kept by the components of this module. */
 class AgentsContractTest {

@@ -3,8 +3,8 @@ package org.waggle.code;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.waggle.executor.task.LayoutPlugin.Samples;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.LayoutPlugin.Samples;
+import org.waggle.executor.prompt.task.RowTask;
 
 /**
  * Finds the prompt of published programming datasets. {@link CodeRow} finds their tests.

@@ -4,7 +4,7 @@ import java.util.Map;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Reward;
-import org.waggle.executor.task.LayoutPlugin;
+import org.waggle.executor.prompt.task.LayoutPlugin;
 
 /** The reward {@code code}, the environment {@code code}, and the layouts of programming datasets. */
 public final class CodePlugin implements LayoutPlugin {

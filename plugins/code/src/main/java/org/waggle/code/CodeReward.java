@@ -24,7 +24,7 @@ import org.waggle.common.spi.StepContext;
 import org.waggle.common.spi.Verifier;
 import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.common.storage.Storage;
-import org.waggle.executor.guard.Background;
+import org.waggle.executor.call.guard.Background;
 
 /**
  * Scores a completion by running its program against the problem's tests. A program that fails scores less than 1, with

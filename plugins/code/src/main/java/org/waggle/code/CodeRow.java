@@ -14,8 +14,8 @@ import org.waggle.code.CodeReward.Grading;
 import org.waggle.common.data.Problem;
 import org.waggle.common.storage.CellJson;
 import org.waggle.common.storage.Json;
-import org.waggle.executor.task.ProblemColumns;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.ProblemColumns;
+import org.waggle.executor.prompt.task.RowTask;
 
 /** The columns of a programming problem. */
 final class CodeRow {

@@ -10,7 +10,7 @@ import org.waggle.code.sandbox.Runner;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.message.Term;
 import org.waggle.common.storage.Json;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.RowTask;
 
 /** The tests of one problem. */
 sealed interface Tests permits AssertionTests, CallTests, InputTests {

@@ -16,7 +16,7 @@ import org.waggle.common.data.Scores;
 import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.common.storage.Json;
 import org.waggle.executor.Examples;
-import org.waggle.executor.tokenizer.ReservedExtra;
+import org.waggle.executor.text.tokenizer.ReservedExtra;
 
 /** Sandboxes, problems and scores for the tests. */
 final class Programs {

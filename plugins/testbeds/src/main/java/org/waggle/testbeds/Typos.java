@@ -8,7 +8,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
 import org.waggle.common.failure.Check;
-import org.waggle.executor.task.PromptTemplate;
+import org.waggle.executor.prompt.task.PromptTemplate;
 
 /**
  * Copying a word, with demonstrations that mistype some letters as their successor. Of n letters, letter i, from 0, is

@@ -14,10 +14,10 @@ import org.waggle.common.data.Precision;
 import org.waggle.common.data.Seed;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.loaded.TorchModule;
-import org.waggle.executor.image.ImageGrid;
-import org.waggle.executor.image.Vision;
-import org.waggle.executor.image.VisionPlugin;
-import org.waggle.executor.policy.WeightPieces;
+import org.waggle.executor.model.policy.WeightPieces;
+import org.waggle.executor.prompt.image.ImageGrid;
+import org.waggle.executor.prompt.image.Vision;
+import org.waggle.executor.prompt.image.VisionPlugin;
 
 /** The suite {@code towers} compares pixels and embeddings with those of transformers. */
 class TowerPluginTest {

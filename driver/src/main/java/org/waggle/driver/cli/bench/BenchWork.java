@@ -9,11 +9,11 @@ import org.waggle.common.data.TrainingItem;
 import org.waggle.common.data.TrainingSequence;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.driver.train.phase.Reinforcement;
+import org.waggle.executor.call.guard.Guarded;
 import org.waggle.executor.engine.GradientAccumulator;
 import org.waggle.executor.engine.LaneTimer;
 import org.waggle.executor.engine.Policy;
-import org.waggle.executor.gradient.GradientWorker;
-import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.learn.gradient.GradientWorker;
 
 /**
  * A synthetic training batch shaped like a recipe's step. Every lane trains on the same number of groups of dummy

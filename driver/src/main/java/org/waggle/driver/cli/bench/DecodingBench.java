@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.waggle.executor.engine.LaneTimer;
 import org.waggle.executor.engine.decoding.DecodingBenchmark;
-import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.model.policy.OpenPolicy;
 
 /**
  * Times decoding steps for several batch sizes, comparable to the batched decoding of an inference engine. It includes

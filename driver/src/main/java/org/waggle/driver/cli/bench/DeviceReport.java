@@ -17,9 +17,9 @@ import org.waggle.common.storage.Json;
 import org.waggle.driver.spark.Versions;
 import org.waggle.executor.engine.runtime.Libtorch;
 import org.waggle.executor.engine.runtime.TorchRuntime;
-import org.waggle.executor.natives.CudaDriver;
-import org.waggle.executor.selftest.ModelOutcome;
-import org.waggle.executor.selftest.SelfTest;
+import org.waggle.executor.host.natives.CudaDriver;
+import org.waggle.executor.model.selftest.ModelOutcome;
+import org.waggle.executor.model.selftest.SelfTest;
 
 /**
  * The correctness and speed of a device, as JSON that is safe to publish. It has no host, user or model name, and its

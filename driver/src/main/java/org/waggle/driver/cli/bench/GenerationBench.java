@@ -11,8 +11,8 @@ import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
 import org.waggle.common.spi.Sampler;
 import org.waggle.executor.engine.LaneTimer;
-import org.waggle.executor.policy.OpenPolicy;
-import org.waggle.executor.policy.SlotPlanner;
+import org.waggle.executor.model.policy.OpenPolicy;
+import org.waggle.executor.model.policy.SlotPlanner;
 import org.waggle.executor.rollout.CollectedRollout;
 
 /**

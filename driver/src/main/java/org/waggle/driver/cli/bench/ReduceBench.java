@@ -30,8 +30,8 @@ import org.waggle.driver.train.stage.ShardUpdate;
 import org.waggle.driver.train.stage.UpdateStage;
 import org.waggle.executor.engine.DeviceValues;
 import org.waggle.executor.engine.FlatVector;
-import org.waggle.executor.policy.PolicyCache;
-import org.waggle.executor.policy.WeightPieces;
+import org.waggle.executor.model.policy.PolicyCache;
+import org.waggle.executor.model.policy.WeightPieces;
 import scala.Tuple2;
 
 /**

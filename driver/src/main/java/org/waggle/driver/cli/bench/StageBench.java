@@ -13,7 +13,7 @@ import org.waggle.executor.engine.Policy;
 import org.waggle.executor.engine.decoding.DecodingBenchmark;
 import org.waggle.executor.engine.decoding.EngineBench;
 import org.waggle.executor.model.lora.LoraTargets;
-import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.model.policy.OpenPolicy;
 
 /**
  * Compares the throughput of one JVM's lanes with that of the policy's matrix multiplications alone, on the same

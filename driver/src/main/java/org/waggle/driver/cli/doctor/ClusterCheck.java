@@ -10,7 +10,7 @@ import org.waggle.driver.spark.ConfiguredCluster;
 import org.waggle.driver.spark.TaskGpus;
 import org.waggle.executor.engine.runtime.CpuKernels;
 import org.waggle.executor.engine.runtime.Libtorch;
-import org.waggle.executor.natives.CudaDriver;
+import org.waggle.executor.host.natives.CudaDriver;
 
 /** One check of a cluster's setup. */
 @FunctionalInterface

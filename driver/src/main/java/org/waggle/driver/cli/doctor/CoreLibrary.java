@@ -8,7 +8,7 @@ import org.apache.spark.io.CompressionCodec;
 import org.apache.spark.io.SnappyCompressionCodec;
 import org.apache.spark.io.ZStdCompressionCodec;
 import org.waggle.common.spi.NativeDependency;
-import org.waggle.executor.tokenizer.NativeTokenizers;
+import org.waggle.executor.text.tokenizer.NativeTokenizers;
 
 /** The native libraries that any recipe may need besides libtorch: the tokenizers, and Parquet's codecs. */
 enum CoreLibrary implements NativeDependency {

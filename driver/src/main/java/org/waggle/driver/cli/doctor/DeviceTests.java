@@ -20,7 +20,7 @@ import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.spark.TaskGpus;
 import org.waggle.executor.engine.runtime.CudaErrors;
 import org.waggle.executor.engine.runtime.Libtorch;
-import org.waggle.executor.selftest.SelfTest;
+import org.waggle.executor.model.selftest.SelfTest;
 
 /** Runs the {@link SelfTest} on the devices of every executor, in each precision, and the {@link CopyTests}. */
 final class DeviceTests {

@@ -21,7 +21,7 @@ import org.waggle.driver.spark.Versions;
 import org.waggle.executor.engine.runtime.CpuKernels;
 import org.waggle.executor.engine.runtime.Libtorch;
 import org.waggle.executor.engine.runtime.UnusedGpu;
-import org.waggle.executor.natives.CudaDriver;
+import org.waggle.executor.host.natives.CudaDriver;
 
 /**
  * Diagnostics from one JVM, either the driver or an executor.

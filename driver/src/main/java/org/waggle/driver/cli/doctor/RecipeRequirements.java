@@ -12,10 +12,10 @@ import org.waggle.driver.run.input.StoredCode;
 import org.waggle.driver.spark.files.ClusterLibraries;
 import org.waggle.driver.spark.files.ClusterResources;
 import org.waggle.driver.train.context.RunCode;
-import org.waggle.executor.python.PythonCode;
-import org.waggle.executor.python.PythonComponent;
-import org.waggle.executor.python.PythonImports;
-import org.waggle.executor.python.WorkerProgram;
+import org.waggle.executor.call.python.PythonCode;
+import org.waggle.executor.call.python.PythonComponent;
+import org.waggle.executor.call.python.PythonImports;
+import org.waggle.executor.call.python.WorkerProgram;
 
 /** Checks what a training or job recipe needs on executors: files, native libraries and Python packages. */
 record RecipeRequirements(JavaSparkContext spark, Record recipe) {

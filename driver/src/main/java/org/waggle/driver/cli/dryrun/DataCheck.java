@@ -28,14 +28,14 @@ import org.waggle.driver.run.preflight.RewardCheck;
 import org.waggle.driver.run.resolve.LazySpark;
 import org.waggle.driver.train.phase.PhaseExamples;
 import org.waggle.driver.train.phase.PhaseTasks;
-import org.waggle.executor.guard.Guarded;
-import org.waggle.executor.inference.EpisodeRunner;
+import org.waggle.executor.call.guard.Guarded;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.Models;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.task.DerivedTask;
-import org.waggle.executor.task.Query;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.prompt.task.DerivedTask;
+import org.waggle.executor.prompt.task.Query;
+import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.rollout.inference.EpisodeRunner;
 
 /**
  * Reads a recipe's data as a run would, without keeping it. Spark starts only if there is a dataset to read.

@@ -25,8 +25,8 @@ import org.waggle.driver.train.stage.device.BatchInvarianceStage;
 import org.waggle.driver.train.stage.device.CpuStage;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.Models;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.vllm.Fleet;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.rollout.vllm.Fleet;
 
 /** A readable summary of a recipe's models, memory use and phases, shown before it runs. */
 public final class RunPlan {

@@ -20,13 +20,13 @@ import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Log;
 import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.train.phase.PhaseExamples;
+import org.waggle.executor.call.guard.Guarded;
 import org.waggle.executor.engine.ComputeSettings;
-import org.waggle.executor.guard.Guarded;
-import org.waggle.executor.inference.EpisodeRunner;
 import org.waggle.executor.model.Models;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.OpenPolicy;
-import org.waggle.executor.policy.SlotPlanner;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.OpenPolicy;
+import org.waggle.executor.model.policy.SlotPlanner;
+import org.waggle.executor.rollout.inference.EpisodeRunner;
 
 /**
  * Plays a few episodes with the initial policy in this process, for the hints that a run would print after a step.

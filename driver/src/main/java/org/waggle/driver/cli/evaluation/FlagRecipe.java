@@ -21,9 +21,9 @@ import org.waggle.driver.run.input.StoredCode;
 import org.waggle.driver.run.resolve.EnvironmentSpec;
 import org.waggle.driver.run.resolve.RunResolutionContext;
 import org.waggle.driver.train.phase.PhasePlugin;
-import org.waggle.executor.inference.InferenceModel;
-import org.waggle.executor.policy.SlotPlanner;
-import org.waggle.executor.python.PythonCode;
+import org.waggle.executor.call.python.PythonCode;
+import org.waggle.executor.model.policy.SlotPlanner;
+import org.waggle.executor.rollout.inference.InferenceModel;
 
 /**
  * The recipe that the flags of {@code evaluate --task} stand for. Its one phase only samples, so rows are validated as

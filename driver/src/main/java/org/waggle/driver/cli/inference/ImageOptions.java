@@ -7,10 +7,10 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.cli.option.Storages;
 import org.waggle.driver.dataset.schema.SizeLimit;
-import org.waggle.executor.image.ProblemImages;
-import org.waggle.executor.image.Vision;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.TokenizerCache;
+import org.waggle.executor.prompt.image.ProblemImages;
+import org.waggle.executor.prompt.image.Vision;
 import picocli.CommandLine.Option;
 
 /** The images that {@code waggle generate} shows to a vision-language model. */

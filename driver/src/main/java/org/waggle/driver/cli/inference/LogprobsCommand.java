@@ -20,9 +20,9 @@ import org.waggle.driver.run.memory.inference.MemoryAdvice;
 import org.waggle.driver.run.memory.inference.SharedGpu;
 import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.TokenScores;
-import org.waggle.executor.inference.InferenceGenerator;
-import org.waggle.executor.inference.InferenceModel;
-import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.model.policy.OpenPolicy;
+import org.waggle.executor.rollout.inference.InferenceGenerator;
+import org.waggle.executor.rollout.inference.InferenceModel;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 

@@ -6,8 +6,8 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.cli.option.Storages;
-import org.waggle.executor.inference.InferenceModel;
-import org.waggle.executor.policy.MediaShape;
+import org.waggle.executor.model.policy.MediaShape;
+import org.waggle.executor.rollout.inference.InferenceModel;
 import org.waggle.executor.score.SamplerRunner;
 import picocli.CommandLine.Option;
 

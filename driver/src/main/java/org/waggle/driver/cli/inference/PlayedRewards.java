@@ -21,11 +21,11 @@ import org.waggle.common.recipe.Components;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
 import org.waggle.common.storage.Json;
-import org.waggle.executor.episode.EnvironmentReward;
-import org.waggle.executor.inference.ComponentModels;
-import org.waggle.executor.reward.Length;
+import org.waggle.executor.rollout.episode.EnvironmentReward;
+import org.waggle.executor.rollout.inference.ComponentModels;
 import org.waggle.executor.score.ChannelWorker;
 import org.waggle.executor.score.ScoreWorker;
+import org.waggle.executor.score.reward.Length;
 
 /** The rewards of the recipe that {@code waggle play} plays. */
 @Doc("The rewards of a recipe.")

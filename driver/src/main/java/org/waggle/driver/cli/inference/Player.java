@@ -21,7 +21,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.MalformedCalls;
 import org.waggle.common.spi.Episode;
 import org.waggle.driver.report.TranscriptLine;
-import org.waggle.executor.episode.Agent;
+import org.waggle.executor.rollout.episode.Agent;
 
 /** The agent of {@code waggle play}. It prints the episode as it happens. */
 final class Player implements Agent {

@@ -18,7 +18,7 @@ import org.waggle.common.recipe.ProblemsRecipe;
 import org.waggle.common.spi.Task;
 import org.waggle.driver.cli.option.TaskFiles;
 import org.waggle.driver.dataset.validation.RequiredColumns;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.RowTask;
 import picocli.CommandLine.Option;
 
 /** Chooses the problem of {@code waggle play}. */

@@ -5,7 +5,7 @@ import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
 import org.waggle.driver.cli.option.SparkOptions;
 import org.waggle.driver.run.resolve.SamplerSpec;
-import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.score.SamplerRunner;
 import picocli.CommandLine.Option;
 

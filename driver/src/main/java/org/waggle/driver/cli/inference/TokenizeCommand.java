@@ -13,7 +13,7 @@ import org.waggle.executor.model.ModelChoice;
 import org.waggle.executor.model.ModelFolder;
 import org.waggle.executor.model.ModelSource;
 import org.waggle.executor.model.RunFolders;
-import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.prompt.Prompts;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -13,9 +13,9 @@ import org.waggle.common.data.Action;
 import org.waggle.common.data.ToolCall;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.storage.Json;
-import org.waggle.executor.toolcall.ArgumentTypes;
-import org.waggle.executor.toolcall.CallSyntax;
-import org.waggle.executor.toolcall.TurnParser;
+import org.waggle.executor.text.toolcall.ArgumentTypes;
+import org.waggle.executor.text.toolcall.CallSyntax;
+import org.waggle.executor.text.toolcall.TurnParser;
 
 /**
  * Parses the episode actions that a user types. A mistyped tool call becomes a malformed call, as it would if the

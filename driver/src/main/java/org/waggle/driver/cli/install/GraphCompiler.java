@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
-import org.waggle.executor.cuda.GraphExtension;
-import org.waggle.executor.cuda.TorchPackage;
-import org.waggle.executor.hub.HubEnvironment;
+import org.waggle.executor.host.cuda.GraphExtension;
+import org.waggle.executor.host.cuda.TorchPackage;
+import org.waggle.executor.host.hub.HubEnvironment;
 
 /**
  * Compiles the CUDA graph extension. It has no kernels, so it needs neither a GPU nor the CUDA toolkit.

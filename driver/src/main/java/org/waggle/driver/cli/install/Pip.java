@@ -8,10 +8,10 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
-import org.waggle.executor.cuda.CudaBuild;
-import org.waggle.executor.cuda.GpuCache;
-import org.waggle.executor.cuda.Pythons;
-import org.waggle.executor.cuda.TorchPackage;
+import org.waggle.executor.host.cuda.CudaBuild;
+import org.waggle.executor.host.cuda.GpuCache;
+import org.waggle.executor.host.cuda.Pythons;
+import org.waggle.executor.host.cuda.TorchPackage;
 
 /**
  * Installs PyTorch into the cache with the user's pip, whose configuration supplies mirrors, proxies and certificates.

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.UserEnvironment;
-import org.waggle.executor.cuda.GpuCache;
+import org.waggle.executor.host.cuda.GpuCache;
 
 /**
  * A temporary folder in the cache, in which one installation at a time prepares its files. Nothing reads them until

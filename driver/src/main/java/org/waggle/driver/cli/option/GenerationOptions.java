@@ -7,9 +7,9 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.SamplingSettings;
-import org.waggle.executor.inference.EpisodeRunner;
+import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.unread.GenerationSettings;
-import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.rollout.inference.EpisodeRunner;
 import picocli.CommandLine.Option;
 
 /** Sampling options of the commands that generate. Defaults come from {@code generation_config.json}. */

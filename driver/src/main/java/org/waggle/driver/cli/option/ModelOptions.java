@@ -5,11 +5,11 @@ import org.waggle.common.recipe.Quantization;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
-import org.waggle.executor.inference.InferenceModel;
-import org.waggle.executor.inference.ModelLoader;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.ModelChoice;
 import org.waggle.executor.model.QuantizedModels;
+import org.waggle.executor.rollout.inference.InferenceModel;
+import org.waggle.executor.rollout.inference.ModelLoader;
 import picocli.CommandLine.Option;
 
 /** Options that select which checkpoint and which policy of a swarm to load, and how to quantize the model. */

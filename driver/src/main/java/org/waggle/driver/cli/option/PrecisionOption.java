@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Precision;
-import org.waggle.executor.inference.InferenceModel;
+import org.waggle.executor.rollout.inference.InferenceModel;
 import picocli.CommandLine.Option;
 
 /** The {@code --precision} option, which selects the compute dtype. */

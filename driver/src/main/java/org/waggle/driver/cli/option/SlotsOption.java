@@ -3,7 +3,7 @@ package org.waggle.driver.cli.option;
 import java.util.List;
 import java.util.stream.Stream;
 import org.waggle.driver.run.memory.inference.InferencePlan;
-import org.waggle.executor.policy.SlotPlanner;
+import org.waggle.executor.model.policy.SlotPlanner;
 import picocli.CommandLine.Option;
 
 /** The {@code --slots} option, which overrides the generation batch size. */

@@ -18,7 +18,7 @@ import org.waggle.driver.spark.RunningCluster;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.spark.TaskGpus;
 import org.waggle.executor.engine.runtime.Libtorch;
-import org.waggle.executor.hub.HubEnvironment;
+import org.waggle.executor.host.hub.HubEnvironment;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 

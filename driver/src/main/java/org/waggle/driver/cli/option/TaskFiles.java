@@ -9,9 +9,9 @@ import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.run.resolve.LazySpark;
 import org.waggle.driver.spark.HadoopSettings;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.task.DerivedTask;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.prompt.task.DerivedTask;
+import org.waggle.executor.prompt.task.RowTask;
 
 /**
  * Reads the problems of a task from files or tables.

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.waggle.common.storage.TextFiles;
-import org.waggle.executor.task.DataFormat;
+import org.waggle.executor.prompt.task.DataFormat;
 
 /**
  * A recipe fragment passed as a command-line argument: inline YAML or the path of a YAML file. The path of a dataset or

@@ -18,7 +18,7 @@ import org.apache.spark.sql.Encoders;
 import org.apache.spark.sql.Row;
 import org.waggle.driver.dataset.validation.RowStatus;
 import org.waggle.driver.dataset.validation.ValidatedRows;
-import org.waggle.executor.task.Decontamination;
+import org.waggle.executor.prompt.task.Decontamination;
 
 /**
  * Finds training problems that leak held-out questions (TÜLU 3, arXiv:2411.15124). A question's token is covered if it

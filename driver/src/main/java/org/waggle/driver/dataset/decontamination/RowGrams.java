@@ -13,7 +13,7 @@ import org.apache.spark.sql.types.StructType;
 import org.waggle.common.data.Problem;
 import org.waggle.driver.dataset.format.RowMessages;
 import org.waggle.driver.dataset.validation.ValidatedRows;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.RowTask;
 
 /** The n-grams of {@link ValidatedRows} rows. */
 final class RowGrams {

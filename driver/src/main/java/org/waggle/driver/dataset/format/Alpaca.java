@@ -1,6 +1,6 @@
 package org.waggle.driver.dataset.format;
 
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.RowTask;
 
 /** Alpaca: an {@code instruction}, an optional {@code input} that follows it in the prompt, and an {@code output}. */
 record Alpaca() implements DatasetFormat {

@@ -18,9 +18,9 @@ import org.waggle.common.storage.CellJson;
 import org.waggle.common.storage.Json;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.RowValues;
-import org.waggle.executor.task.DataFormat;
-import org.waggle.executor.task.Dataset;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.DataFormat;
+import org.waggle.executor.prompt.task.Dataset;
+import org.waggle.executor.prompt.task.RowTask;
 
 /**
  * The choices of one multiple-choice row. The prompt lists them as A, B, C, and the answer becomes that letter.

@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import org.waggle.common.data.Chat;
 import org.waggle.common.data.Problem;
 import org.waggle.driver.dataset.schema.BadRow;
-import org.waggle.executor.task.Rephrased;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.Rephrased;
+import org.waggle.executor.prompt.task.RowTask;
 
 /** Restores the conversation of a row that comes from a rollouts table, whose {@code prompt} is only one message. */
 final class ChatColumn {

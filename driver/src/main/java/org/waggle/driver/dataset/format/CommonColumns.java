@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.waggle.driver.dataset.schema.Schema;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.RowTask;
 
 /** Assigns the column roles that all dataset formats share, such as prompt, answer and system message. */
 final class CommonColumns {

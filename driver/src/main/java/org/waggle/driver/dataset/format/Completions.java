@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import org.waggle.common.storage.Json;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.RowValues;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.RowTask;
 
 /** The completion, chosen and rejected values of one row, each as a list of messages. */
 final class Completions {

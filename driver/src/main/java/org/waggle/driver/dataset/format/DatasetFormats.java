@@ -17,9 +17,9 @@ import org.waggle.driver.dataset.schema.ColumnPath;
 import org.waggle.driver.dataset.schema.Quote;
 import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.driver.dataset.schema.Schema;
-import org.waggle.executor.task.LayoutPlugin;
-import org.waggle.executor.task.RowTask;
-import org.waggle.executor.task.Table;
+import org.waggle.executor.prompt.task.LayoutPlugin;
+import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.prompt.task.Table;
 
 /** Recognises the format of a dataset from its schema. */
 public final class DatasetFormats {

@@ -1,6 +1,6 @@
 package org.waggle.driver.dataset.format;
 
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.RowTask;
 
 /** Dolly, and reading comprehension in general: an optional {@code context} precedes the instruction in the prompt. */
 record Dolly() implements DatasetFormat {

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.RowTask;
 
 /** Anthropic's hh-rlhf: pairs of transcripts whose turns start with {@code Human:} and {@code Assistant:}. */
 record HhRlhf() implements DatasetFormat {

@@ -3,7 +3,7 @@ package org.waggle.driver.dataset.format;
 import com.fasterxml.jackson.databind.JsonNode;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.RowValues;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.RowTask;
 
 /**
  * The implicit prompt of a preference pair, split off as in TRL's {@code extract_prompt}: the common prefix, without a

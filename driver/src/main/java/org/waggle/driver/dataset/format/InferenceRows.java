@@ -14,11 +14,11 @@ import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.driver.dataset.schema.Schema;
-import org.waggle.executor.task.BadRowAction;
-import org.waggle.executor.task.HeldOut;
-import org.waggle.executor.task.RowTask;
-import org.waggle.executor.task.Table;
-import org.waggle.executor.tokenizer.ReservedExtra;
+import org.waggle.executor.prompt.task.BadRowAction;
+import org.waggle.executor.prompt.task.HeldOut;
+import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.prompt.task.Table;
+import org.waggle.executor.text.tokenizer.ReservedExtra;
 
 /**
  * Reads a row that is completed or scored outside a run, with the {@link RowProblem} that training uses.

@@ -1,7 +1,7 @@
 package org.waggle.driver.dataset.format;
 
 import java.util.stream.Stream;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.RowTask;
 
 /** TRL's language modeling type: plain {@code text}, or whole conversations. */
 record LanguageModeling() implements DatasetFormat {

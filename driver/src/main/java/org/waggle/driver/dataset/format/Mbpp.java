@@ -1,6 +1,6 @@
 package org.waggle.driver.dataset.format;
 
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.RowTask;
 
 /**
  * MBPP: a task, its solution in {@code code}, and assertions. The prompt shows the first, since only they name the

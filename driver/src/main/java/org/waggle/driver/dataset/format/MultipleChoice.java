@@ -9,7 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.waggle.driver.dataset.schema.Schema;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.RowTask;
 
 /** Multiple-choice questions: the choices are in one column (MMLU, ARC, HellaSwag) or in one column each. */
 record MultipleChoice() implements DatasetFormat {

@@ -11,9 +11,9 @@ import java.util.stream.Collectors;
 import org.waggle.common.storage.CellJson;
 import org.waggle.common.storage.Json;
 import org.waggle.driver.dataset.schema.BadRow;
-import org.waggle.executor.image.ImageFile;
-import org.waggle.executor.image.ImageMessages;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.image.ImageFile;
+import org.waggle.executor.prompt.image.ImageMessages;
+import org.waggle.executor.prompt.task.RowTask;
 
 /**
  * OpenAI's fine-tuning files: conversations in {@code messages}, with optional {@code tools}. Weights and tool calls

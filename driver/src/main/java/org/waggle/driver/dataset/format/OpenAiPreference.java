@@ -1,6 +1,6 @@
 package org.waggle.driver.dataset.format;
 
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.RowTask;
 
 /** OpenAI's preference files: {@code input.messages}, {@code preferred_output} and {@code non_preferred_output}. */
 record OpenAiPreference() implements DatasetFormat {

@@ -2,7 +2,7 @@ package org.waggle.driver.dataset.format;
 
 import java.util.Set;
 import java.util.stream.Stream;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.RowTask;
 
 /**
  * TRL's preference type: {@code chosen} and {@code rejected}, with a prompt column or with the prompt inside both. In

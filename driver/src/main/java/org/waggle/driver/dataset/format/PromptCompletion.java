@@ -1,6 +1,6 @@
 package org.waggle.driver.dataset.format;
 
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.RowTask;
 
 /** TRL's prompt-completion type. SFT trains on the completion only, not on assistant turns in the prompt. */
 record PromptCompletion() implements DatasetFormat {

@@ -15,9 +15,9 @@ import org.waggle.common.storage.Json;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.driver.dataset.schema.Schema;
-import org.waggle.executor.image.ImageMessages;
 import org.waggle.executor.prompt.Prefill;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.image.ImageMessages;
+import org.waggle.executor.prompt.task.RowTask;
 
 /** Adds the optional parts of a row to its prompt: system message, history, context, input, choices and tools. */
 record PromptParts(RoleValues row, AnswerChoices choices) {

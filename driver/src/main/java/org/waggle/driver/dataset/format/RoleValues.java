@@ -6,7 +6,7 @@ import java.util.stream.Collectors;
 import org.waggle.common.storage.Json;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.RowValues;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.RowTask;
 
 /** A dataset row whose values are looked up by column role, such as prompt or answer. */
 record RoleValues(RowTask settings, JsonNode json) {

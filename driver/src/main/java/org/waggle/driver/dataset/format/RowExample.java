@@ -8,9 +8,9 @@ import org.waggle.common.storage.CellJson;
 import org.waggle.common.storage.Json;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.RowValues;
-import org.waggle.executor.image.ImageMessages;
-import org.waggle.executor.task.RowTask;
-import org.waggle.executor.tokenizer.ReservedExtra;
+import org.waggle.executor.prompt.image.ImageMessages;
+import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.text.tokenizer.ReservedExtra;
 
 /** Separates the prompt of one row from its completions. Both are lists of messages; plain text is a single message. */
 final class RowExample {

@@ -13,8 +13,8 @@ import org.waggle.common.storage.CellJson;
 import org.waggle.common.storage.Json;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.RowValues;
-import org.waggle.executor.image.ImageMessages;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.image.ImageMessages;
+import org.waggle.executor.prompt.task.RowTask;
 
 /** Reads and compares chat messages. */
 public final class RowMessages {

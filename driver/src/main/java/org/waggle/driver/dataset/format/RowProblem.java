@@ -13,8 +13,8 @@ import org.waggle.common.storage.CellJson;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.executor.prompt.Prefill;
-import org.waggle.executor.task.RowTask;
-import org.waggle.executor.tokenizer.ReservedExtra;
+import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.text.tokenizer.ReservedExtra;
 
 /**
  * Converts a row to a problem. A null or missing value is absent from the problem; only the prompt is required here.

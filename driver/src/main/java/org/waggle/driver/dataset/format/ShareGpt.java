@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import org.waggle.driver.dataset.schema.BadRow;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.RowTask;
 
 /** ShareGPT: conversations whose messages have {@code value}, and name the speaker in {@code from} or {@code role}. */
 record ShareGpt() implements DatasetFormat {

@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.waggle.common.storage.CellJson;
 import org.waggle.common.storage.Json;
 import org.waggle.driver.dataset.schema.BadRow;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.RowTask;
 
 /** TRL's stepwise supervision: {@code completions} is a list of steps, and {@code labels} has one label for each. */
 record Stepwise() implements DatasetFormat {

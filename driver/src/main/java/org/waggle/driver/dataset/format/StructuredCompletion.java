@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Set;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.RowValues;
-import org.waggle.executor.task.RowTask;
-import org.waggle.executor.tokenizer.ReservedExtra;
+import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.text.tokenizer.ReservedExtra;
 
 /** Preserves the parts of a completion other than its text: reasoning, tool calls, a weight, or several turns. */
 final class StructuredCompletion {

@@ -3,7 +3,7 @@ package org.waggle.driver.dataset.format;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.RowTask;
 
 /** Spider, BIRD, SynSQL and SkyRL-SQL: a question, its reference query, and {@code db_id} to choose the database. */
 record TextToSql() implements DatasetFormat {

@@ -1,7 +1,7 @@
 package org.waggle.driver.dataset.format;
 
 import org.waggle.driver.dataset.schema.Schema;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.RowTask;
 
 /** TRL's unpaired preference type (KTO): a completion with a {@code label} that marks it as good or bad. */
 record UnpairedPreference() implements DatasetFormat {

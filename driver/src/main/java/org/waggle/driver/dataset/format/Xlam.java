@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Locale;
 import java.util.Optional;
 import org.waggle.common.storage.Json;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.RowTask;
 
 /** xLAM: a {@code query}, its {@code tools}, and the right calls in {@code answers}. */
 record Xlam() implements DatasetFormat {

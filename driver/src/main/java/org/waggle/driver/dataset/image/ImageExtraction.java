@@ -20,9 +20,9 @@ import org.waggle.driver.dataset.schema.ColumnTemplate;
 import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.driver.dataset.schema.SizeLimit;
 import org.waggle.driver.dataset.source.MediaReferences;
-import org.waggle.executor.image.ImageFile;
-import org.waggle.executor.image.ImageMessages;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.image.ImageFile;
+import org.waggle.executor.prompt.image.ImageMessages;
+import org.waggle.executor.prompt.task.RowTask;
 
 /** Moves the images of one row into {@link RowImages#COLUMN}, and leaves their references in their places. */
 final class ImageExtraction {

@@ -17,10 +17,10 @@ import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.ColumnPath;
 import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.driver.dataset.source.MediaReferences;
-import org.waggle.executor.task.DataFormat;
-import org.waggle.executor.task.Dataset;
-import org.waggle.executor.task.RowTask;
-import org.waggle.executor.tokenizer.ReservedExtra;
+import org.waggle.executor.prompt.task.DataFormat;
+import org.waggle.executor.prompt.task.Dataset;
+import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.text.tokenizer.ReservedExtra;
 
 /**
  * Reads rows whose completion is an image or other media. Their prompt is a class or a caption and not a question: it

@@ -16,10 +16,10 @@ import org.waggle.driver.dataset.format.Fingerprint;
 import org.waggle.driver.dataset.reader.LineDecoder;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.RowValues;
-import org.waggle.executor.image.ImageFile;
-import org.waggle.executor.image.ImageMessages;
-import org.waggle.executor.image.ProblemImages;
-import org.waggle.executor.tokenizer.ReservedExtra;
+import org.waggle.executor.prompt.image.ImageFile;
+import org.waggle.executor.prompt.image.ImageMessages;
+import org.waggle.executor.prompt.image.ProblemImages;
+import org.waggle.executor.text.tokenizer.ReservedExtra;
 
 /**
  * The images of a row that {@link ImageRows} has decoded. Any other row has none.

@@ -11,8 +11,8 @@ import java.util.regex.Pattern;
 import org.waggle.common.failure.RunException;
 import org.waggle.driver.dataset.schema.ColumnPath;
 import org.waggle.driver.dataset.schema.Schema;
-import org.waggle.executor.task.RowTask;
-import org.waggle.executor.task.Table;
+import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.prompt.task.Table;
 
 /** Finds the image and the prompt among the columns of a dataset. */
 public record ImageColumns(Schema schema) {

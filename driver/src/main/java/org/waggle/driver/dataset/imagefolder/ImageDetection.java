@@ -17,7 +17,7 @@ import org.waggle.driver.dataset.layout.FirstRows;
 import org.waggle.driver.dataset.layout.FolderLayout;
 import org.waggle.driver.dataset.layout.SplitName;
 import org.waggle.driver.dataset.schema.Schema;
-import org.waggle.executor.task.DataFormat;
+import org.waggle.executor.prompt.task.DataFormat;
 
 /**
  * Decides whether a folder's images are the dataset itself, rather than illustrations or files that a table refers to.

@@ -22,7 +22,7 @@ import org.waggle.driver.dataset.layout.SplitName;
 import org.waggle.driver.dataset.reader.DataRecord;
 import org.waggle.driver.dataset.reader.LineDecoder;
 import org.waggle.driver.dataset.schema.Schema;
-import org.waggle.executor.task.DataFormat;
+import org.waggle.executor.prompt.task.DataFormat;
 
 /**
  * The rows of an image folder, and what each of its files is for. Metadata lists the images of its folder and

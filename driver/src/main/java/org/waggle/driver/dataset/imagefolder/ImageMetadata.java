@@ -20,7 +20,7 @@ import org.waggle.driver.dataset.reader.LineDecoder;
 import org.waggle.driver.dataset.reader.ParquetRecords;
 import org.waggle.driver.dataset.reader.ReadFailure;
 import org.waggle.driver.dataset.schema.Schema;
-import org.waggle.executor.task.DataFormat;
+import org.waggle.executor.prompt.task.DataFormat;
 
 /**
  * A table that lists the images of a folder, such as {@code metadata.jsonl} or {@code captions.csv}.

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.waggle.driver.dataset.layout.DataFile;
-import org.waggle.executor.task.DataFormat;
+import org.waggle.executor.prompt.task.DataFormat;
 
 /** Looks up the files of an image folder by the names that its metadata and its caption files use. */
 public final class ImageNames {

@@ -17,8 +17,8 @@ import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.lake.ConnectedTable;
 import org.waggle.driver.dataset.source.DataOrigin;
 import org.waggle.driver.dataset.source.DataOrigins;
-import org.waggle.executor.task.RowTask;
-import org.waggle.executor.task.Table;
+import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.prompt.task.Table;
 
 /** The data for one run of a series: the new rows, and the previous run's held-out problems. */
 public final class DataIncrement {

@@ -22,7 +22,7 @@ import org.waggle.driver.dataset.reader.ParquetFiles;
 import org.waggle.driver.dataset.reader.ParquetRecords;
 import org.waggle.driver.dataset.reader.ReadFailure;
 import org.waggle.driver.dataset.schema.Schema;
-import org.waggle.executor.task.DataFormat;
+import org.waggle.executor.prompt.task.DataFormat;
 
 /** Reads the start of a data file without Spark. Its methods throw a RunException if the file cannot be read. */
 public record FirstRows(Storage storage, DataFormat format, FileStatus file) {

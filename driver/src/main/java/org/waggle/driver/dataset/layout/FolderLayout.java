@@ -12,7 +12,7 @@ import org.waggle.driver.dataset.layout.DataFile.Use;
 import org.waggle.driver.dataset.layout.DatasetCard.Config;
 import org.waggle.driver.dataset.layout.DatasetCard.SplitFiles;
 import org.waggle.driver.dataset.layout.SplitName.Kind;
-import org.waggle.executor.task.DataFormat;
+import org.waggle.executor.prompt.task.DataFormat;
 
 /**
  * Assigns the files of a dataset folder to splits: train is trained on; validation, else test, is held out. Without a

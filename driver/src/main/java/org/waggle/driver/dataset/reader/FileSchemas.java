@@ -17,7 +17,7 @@ import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.OnExecutor;
 import org.waggle.driver.spark.files.DriverFiles;
-import org.waggle.executor.task.DataFormat;
+import org.waggle.executor.prompt.task.DataFormat;
 
 /**
  * Reads the schema of data files other than Parquet: in Spark tasks if they are large, and otherwise in this process.

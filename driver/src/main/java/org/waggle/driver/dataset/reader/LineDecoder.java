@@ -17,7 +17,7 @@ import org.apache.spark.sql.Row;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.driver.dataset.schema.SizeLimit;
-import org.waggle.executor.task.DataFormat;
+import org.waggle.executor.prompt.task.DataFormat;
 
 /**
  * Decodes lines strictly: invalid UTF-8 is rejected, not replaced.

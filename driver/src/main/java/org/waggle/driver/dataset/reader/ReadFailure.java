@@ -11,7 +11,7 @@ import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.spark.files.ClusterFailures;
-import org.waggle.executor.task.Table;
+import org.waggle.executor.prompt.task.Table;
 
 /** Translates errors about unreadable files into user-facing input errors. */
 public final class ReadFailure {

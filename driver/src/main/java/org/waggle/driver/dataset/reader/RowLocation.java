@@ -24,7 +24,7 @@ import org.waggle.driver.dataset.schema.ColumnPath;
 import org.waggle.driver.dataset.schema.SizeLimit;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.OnExecutor;
-import org.waggle.executor.task.DataFormat;
+import org.waggle.executor.prompt.task.DataFormat;
 
 /**
  * Describes a row's location for error messages. A task that starts in the middle of a file has no line numbers, so

@@ -2,7 +2,7 @@ package org.waggle.driver.dataset.reader;
 
 import java.util.function.Supplier;
 import org.apache.spark.sql.SparkSession;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.RowTask;
 
 /**
  * Makes Spark decode few rows of a Parquet file at a time. Its batches of 4,096 rows suit numbers; of documents they

@@ -8,7 +8,7 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.SparkSession;
 import org.waggle.common.warning.Log;
 import org.waggle.driver.spark.SparkSessions;
-import org.waggle.executor.task.Table;
+import org.waggle.executor.prompt.task.Table;
 
 /**
  * A command's cluster, for reading data before a recipe is resolved.

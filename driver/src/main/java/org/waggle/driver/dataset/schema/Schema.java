@@ -20,7 +20,7 @@ import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.NumericType;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
-import org.waggle.executor.task.Labels;
+import org.waggle.executor.prompt.task.Labels;
 
 /** The columns of a dataset, merged over its rows. Each keeps one shortened sample of its most general type. */
 public final class Schema implements Serializable {

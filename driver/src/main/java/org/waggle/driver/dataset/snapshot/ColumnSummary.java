@@ -16,9 +16,9 @@ import org.waggle.driver.dataset.validation.CodeReaders;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.dataset.validation.ReservedValues;
 import org.waggle.driver.dataset.validation.RowContent;
-import org.waggle.executor.task.DataFormat;
-import org.waggle.executor.task.Dataset;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.DataFormat;
+import org.waggle.executor.prompt.task.Dataset;
+import org.waggle.executor.prompt.task.RowTask;
 
 /** Describes the format of a dataset and the role of each of its columns. */
 record ColumnSummary(RowTask settings, RequiredColumns required, Schema schema) {

@@ -14,10 +14,10 @@ import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.source.FileSchemaInference;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.dataset.validation.ValidatedRows;
-import org.waggle.executor.task.DataFormat;
-import org.waggle.executor.task.DerivedTask;
-import org.waggle.executor.task.HeldOut;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.DataFormat;
+import org.waggle.executor.prompt.task.DerivedTask;
+import org.waggle.executor.prompt.task.HeldOut;
+import org.waggle.executor.prompt.task.RowTask;
 
 /**
  * Collects the evaluation questions that are stored outside a dataset snapshot, so that its training rows can be
@@ -47,7 +47,7 @@ record EvaluationQuestions(Snapshot snapshot) {
 
     private Dataset<Row> files(String path) {
         DataFormat format = new FileSchemaInference(snapshot.storage(), path).format();
-        RowTask settings = new org.waggle.executor.task.Dataset(
+        RowTask settings = new org.waggle.executor.prompt.task.Dataset(
                 path,
                 format,
                 questionOnly(snapshot.origins().columns(path, format, () -> false)),

@@ -19,7 +19,7 @@ import org.waggle.driver.dataset.reader.SmallBatches;
 import org.waggle.driver.dataset.source.DataOrigin;
 import org.waggle.driver.dataset.validation.RowStatus;
 import org.waggle.driver.dataset.validation.ValidatedRows;
-import org.waggle.executor.task.HeldOut;
+import org.waggle.executor.prompt.task.HeldOut;
 
 /**
  * Chooses where training data is split. Each prompt hashes to a {@link Fingerprint#share number in [0, 1)}, and is held

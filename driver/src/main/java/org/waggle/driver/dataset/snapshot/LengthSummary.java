@@ -7,11 +7,11 @@ import org.waggle.common.data.Split;
 import org.waggle.driver.dataset.validation.DataRules;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.dataset.validation.RowStatus;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.task.Packing;
-import org.waggle.executor.task.Preprocessing;
-import org.waggle.executor.task.RowTask;
-import org.waggle.executor.tokenizer.Truncation;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.prompt.task.Packing;
+import org.waggle.executor.prompt.task.Preprocessing;
+import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.text.tokenizer.Truncation;
 
 /**
  * Describes what the length limits did to a dataset.

@@ -9,12 +9,12 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.waggle.common.data.Problem;
-import org.waggle.executor.task.Packing;
-import org.waggle.executor.task.RowTask;
-import org.waggle.executor.tokenizer.LengthLimit;
-import org.waggle.executor.tokenizer.MaskedTokens;
-import org.waggle.executor.tokenizer.ReservedExtra;
-import org.waggle.executor.tokenizer.Truncation;
+import org.waggle.executor.prompt.task.Packing;
+import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.text.tokenizer.LengthLimit;
+import org.waggle.executor.text.tokenizer.MaskedTokens;
+import org.waggle.executor.text.tokenizer.ReservedExtra;
+import org.waggle.executor.text.tokenizer.Truncation;
 
 /**
  * Packs rows into examples, as TRL's {@code pack_dataset} does. Best-fit decreasing is from arXiv:2404.10830.

@@ -7,7 +7,7 @@ import org.waggle.common.data.Split;
 import org.waggle.common.failure.RunException;
 import org.waggle.driver.dataset.snapshot.SnapshotManifest.Part;
 import org.waggle.driver.dataset.source.DataOrigin;
-import org.waggle.executor.task.HeldOut;
+import org.waggle.executor.prompt.task.HeldOut;
 
 /**
  * Writes each named held-out set into a folder of its own within a snapshot. The snapshot has read them together

@@ -46,12 +46,12 @@ import org.waggle.driver.dataset.validation.ValidatedRows;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.spark.files.CountedParquet;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.task.Dataset;
-import org.waggle.executor.task.Decontamination;
-import org.waggle.executor.task.Packing;
-import org.waggle.executor.task.Preprocessing;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.prompt.task.Dataset;
+import org.waggle.executor.prompt.task.Decontamination;
+import org.waggle.executor.prompt.task.Packing;
+import org.waggle.executor.prompt.task.Preprocessing;
+import org.waggle.executor.prompt.task.RowTask;
 
 /**
  * Converts a dataset into a snapshot: problems sorted by question hash, in separate files for each bucket and split.

@@ -16,11 +16,11 @@ import org.waggle.common.spi.Task;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.driver.dataset.snapshot.SnapshotManifest.Part;
 import org.waggle.driver.dataset.validation.RowStatus;
-import org.waggle.executor.task.Epochs;
-import org.waggle.executor.task.HeldOut;
-import org.waggle.executor.task.HeldOutSets;
-import org.waggle.executor.task.RowTask;
-import org.waggle.executor.task.TaskWrapper;
+import org.waggle.executor.prompt.task.Epochs;
+import org.waggle.executor.prompt.task.HeldOut;
+import org.waggle.executor.prompt.task.HeldOutSets;
+import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.prompt.task.TaskWrapper;
 
 /**
  * A task that reads problems from a dataset snapshot, on the driver or any executor.

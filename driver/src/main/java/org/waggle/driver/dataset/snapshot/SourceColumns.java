@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.waggle.common.data.Problem;
 import org.waggle.driver.dataset.schema.Schema;
-import org.waggle.executor.tokenizer.ReservedExtra;
+import org.waggle.executor.text.tokenizer.ReservedExtra;
 
 /**
  * Fills in a problem's missing source columns and converts its CSV cells, using the schema of the whole dataset.

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Problem;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.validation.RowStatus;
-import org.waggle.executor.tokenizer.LengthLimit;
+import org.waggle.executor.text.tokenizer.LengthLimit;
 
 /** Writes one split's rows of one snapshot partition to files whose names sort in order, with optional packing. */
 final class SplitFiles implements AutoCloseable {

@@ -14,9 +14,9 @@ import org.apache.spark.sql.types.StructField;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.reader.LineDecoder;
 import org.waggle.driver.dataset.reader.ParquetFiles;
-import org.waggle.executor.task.DataFormat;
-import org.waggle.executor.task.Dataset;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.DataFormat;
+import org.waggle.executor.prompt.task.Dataset;
+import org.waggle.executor.prompt.task.RowTask;
 
 /**
  * The {@code ClassLabel} features that Hugging Face datasets stores beside the rows. The rows hold only indices.

@@ -34,7 +34,7 @@ import org.waggle.driver.dataset.layout.DatasetCard;
 import org.waggle.driver.dataset.layout.FilePattern;
 import org.waggle.driver.dataset.layout.FolderLayout;
 import org.waggle.driver.dataset.layout.StreamLogs;
-import org.waggle.executor.task.DataFormat;
+import org.waggle.executor.prompt.task.DataFormat;
 
 /**
  * Finds the files of a path: a file, a folder or a pattern. Only folders have splits; see {@link FolderLayout}. Results

@@ -11,11 +11,11 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.lake.ConnectedTable;
 import org.waggle.driver.dataset.scan.Scans;
-import org.waggle.executor.task.DataFormat;
-import org.waggle.executor.task.Dataset;
-import org.waggle.executor.task.HeldOut;
-import org.waggle.executor.task.RowTask;
-import org.waggle.executor.task.Table;
+import org.waggle.executor.prompt.task.DataFormat;
+import org.waggle.executor.prompt.task.Dataset;
+import org.waggle.executor.prompt.task.HeldOut;
+import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.prompt.task.Table;
 
 /** Resolves a task's settings to the files or table that hold its rows. */
 public record DataOrigins(SparkSession spark, Storage storage) {

@@ -23,8 +23,8 @@ import org.waggle.driver.dataset.reader.ParquetFiles;
 import org.waggle.driver.dataset.reader.ReadFailure;
 import org.waggle.driver.dataset.scan.Scans;
 import org.waggle.driver.dataset.schema.Schema;
-import org.waggle.executor.task.DataFormat;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.DataFormat;
+import org.waggle.executor.prompt.task.RowTask;
 
 /**
  * Infers the file type and the column roles of a dataset. Spark is needed only to scan large files, and for the values

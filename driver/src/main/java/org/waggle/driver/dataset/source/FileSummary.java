@@ -15,8 +15,8 @@ import org.waggle.driver.dataset.imagefolder.ImageNames;
 import org.waggle.driver.dataset.lake.ConnectedTable;
 import org.waggle.driver.dataset.layout.DataFile;
 import org.waggle.driver.dataset.layout.SplitName;
-import org.waggle.executor.task.DataFormat;
-import org.waggle.executor.task.Dataset;
+import org.waggle.executor.prompt.task.DataFormat;
+import org.waggle.executor.prompt.task.Dataset;
 
 /** Lists a dataset's used and skipped files, with one line for each group with the same use and split. */
 public record FileSummary(List<String> used, List<String> skipped) {

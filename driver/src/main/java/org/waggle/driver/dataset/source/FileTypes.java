@@ -13,7 +13,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.imagefolder.ImageDetection;
 import org.waggle.driver.dataset.lake.TableFolders;
 import org.waggle.driver.dataset.layout.DataFile;
-import org.waggle.executor.task.DataFormat;
+import org.waggle.executor.prompt.task.DataFormat;
 
 /** Infers the file type of a dataset from the names of its files. */
 final class FileTypes {

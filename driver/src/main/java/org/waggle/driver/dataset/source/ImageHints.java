@@ -10,8 +10,8 @@ import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.dataset.imagefolder.ImageLayout;
 import org.waggle.driver.dataset.imagefolder.ImageNames;
 import org.waggle.driver.dataset.layout.DataFile;
-import org.waggle.executor.task.DataFormat;
-import org.waggle.executor.task.Dataset;
+import org.waggle.executor.prompt.task.DataFormat;
+import org.waggle.executor.prompt.task.Dataset;
 
 /** Reports prompts of an image folder that are probably not the intended ones. */
 public final class ImageHints {

@@ -24,8 +24,8 @@ import org.waggle.driver.dataset.layout.DataFile;
 import org.waggle.driver.dataset.reader.FileRecords;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.Transfers;
-import org.waggle.executor.task.Dataset;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.Dataset;
+import org.waggle.executor.prompt.task.RowTask;
 
 /**
  * Gives Spark the rows of an image folder. The driver lists them; executors read the caption files.

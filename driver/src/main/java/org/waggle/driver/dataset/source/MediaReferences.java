@@ -29,9 +29,9 @@ import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.driver.spark.files.DriverFiles;
 import org.waggle.executor.model.storage.ModelHost;
-import org.waggle.executor.task.DataFormat;
-import org.waggle.executor.task.Dataset;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.DataFormat;
+import org.waggle.executor.prompt.task.Dataset;
+import org.waggle.executor.prompt.task.RowTask;
 
 /** Converts a dataset's image values to one of the two forms that a model reads: Base64, or an absolute path. */
 public final class MediaReferences implements Serializable {

@@ -40,10 +40,10 @@ import org.waggle.driver.dataset.schema.ColumnTemplate;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.files.DriverFiles;
 import org.waggle.driver.spark.files.SharedPaths;
-import org.waggle.executor.task.DataFormat;
-import org.waggle.executor.task.Dataset;
-import org.waggle.executor.task.RowTask;
-import org.waggle.executor.task.Table;
+import org.waggle.executor.prompt.task.DataFormat;
+import org.waggle.executor.prompt.task.Dataset;
+import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.prompt.task.Table;
 
 /**
  * A dataset's raw rows as Spark reads them, with their decoder.

@@ -33,7 +33,7 @@ import org.waggle.driver.dataset.reader.RowDecoder;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.driver.spark.Transfers;
-import org.waggle.executor.task.Table;
+import org.waggle.executor.prompt.task.Table;
 
 /** Infers column roles from the schema of a table or of Parquet files, for recipes that name no columns. */
 public final class TableSchemaInference {

@@ -17,8 +17,8 @@ import org.waggle.driver.dataset.layout.FolderLayout;
 import org.waggle.driver.dataset.layout.SplitName;
 import org.waggle.driver.dataset.schema.Quote;
 import org.waggle.driver.dataset.schema.Schema;
-import org.waggle.executor.task.DataFormat;
-import org.waggle.executor.task.Dataset;
+import org.waggle.executor.prompt.task.DataFormat;
+import org.waggle.executor.prompt.task.Dataset;
 
 /** Reports the files of a text dataset that are passed over though they look like training data, and the reverse. */
 public record UnreadFiles(Storage storage, Dataset settings) {

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.waggle.driver.dataset.schema.Quote;
 import org.waggle.driver.dataset.schema.Schema;
-import org.waggle.executor.task.DataFormat;
+import org.waggle.executor.prompt.task.DataFormat;
 
 /**
  * What the non-empty values of one column hold. Each count is a number of rows.

@@ -14,7 +14,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Json;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.unread.MessageParts.Slot;
-import org.waggle.executor.tokenizer.MaskedTokens;
+import org.waggle.executor.text.tokenizer.MaskedTokens;
 
 /** Tests whether a part of a row is read: changes it, and compares the tokens and the loss mask. */
 record EffectProbe(MessageParts parts, RowSurvey.Encoder encoder) {

@@ -17,9 +17,9 @@ import org.waggle.driver.dataset.schema.ColumnPath;
 import org.waggle.driver.dataset.schema.ColumnTemplate;
 import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.driver.dataset.unread.Finding.Kind;
-import org.waggle.executor.image.ImageFile;
-import org.waggle.executor.image.ImageMessages;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.image.ImageFile;
+import org.waggle.executor.prompt.image.ImageMessages;
+import org.waggle.executor.prompt.task.RowTask;
 
 /** Finds and changes the optional parts of a row's messages, and its template variables, as the dataset has them. */
 record MessageParts(RowTask settings) {

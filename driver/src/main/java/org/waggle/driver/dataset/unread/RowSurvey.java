@@ -14,8 +14,8 @@ import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.unread.EffectProbe.Verdict;
 import org.waggle.driver.dataset.unread.Finding.Kind;
 import org.waggle.executor.prompt.PromptInspection;
-import org.waggle.executor.task.RowTask;
-import org.waggle.executor.tokenizer.MaskedTokens;
+import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.text.tokenizer.MaskedTokens;
 
 /** Inspects the messages and values of a valid row for parts that are lost, or that become text. */
 public record RowSurvey(RowTask settings, PromptInspection prompts, TextConversions conversions, Encoder encoder) {

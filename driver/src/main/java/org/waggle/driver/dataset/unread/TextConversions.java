@@ -9,9 +9,9 @@ import org.waggle.common.storage.Json;
 import org.waggle.driver.dataset.format.RowMessages;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.ColumnPath;
-import org.waggle.executor.reward.AcceptedAnswers;
-import org.waggle.executor.task.RowTask;
-import org.waggle.executor.tokenizer.ReservedExtra;
+import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.score.reward.AcceptedAnswers;
+import org.waggle.executor.text.tokenizer.ReservedExtra;
 
 /**
  * Finds the columns of a row whose list or object is read as one text.

@@ -12,7 +12,7 @@ import org.waggle.driver.dataset.schema.ColumnTemplate;
 import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.driver.dataset.source.ClassLabels;
 import org.waggle.driver.dataset.unread.ColumnName;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.RowTask;
 
 /** Advises on the column that holds the answer. */
 record ColumnHints(RowTask settings, RequiredColumns required, Schema schema) {

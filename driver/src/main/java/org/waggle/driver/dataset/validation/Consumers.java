@@ -20,9 +20,9 @@ import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Evaluator;
 import org.waggle.common.spi.Reward;
 import org.waggle.driver.dataset.source.Source;
-import org.waggle.executor.reward.external.TrlReward;
+import org.waggle.executor.prompt.task.RowTask;
 import org.waggle.executor.score.OwnRowsOnly;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.score.reward.external.TrlReward;
 
 /**
  * The parts of a recipe that will read a dataset's problems, so that each row can be validated before the run starts.

@@ -11,9 +11,9 @@ import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.reader.RowDecoder;
 import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.driver.dataset.source.DataOrigin;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.task.Dataset;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.prompt.task.Dataset;
+import org.waggle.executor.prompt.task.RowTask;
 
 /** How a dataset is read and validated for a text or a media model. */
 public sealed interface DataRules permits TextDataRules, MediaDataRules {

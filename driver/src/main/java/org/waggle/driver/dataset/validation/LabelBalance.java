@@ -7,9 +7,9 @@ import org.waggle.common.recipe.Components;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.warning.Warning;
 import org.waggle.common.warning.WarningKind;
-import org.waggle.executor.objective.UnpairedObjective;
-import org.waggle.executor.task.Labels;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.learn.objective.UnpairedObjective;
+import org.waggle.executor.prompt.task.Labels;
+import org.waggle.executor.prompt.task.RowTask;
 
 /** Counts the desirable and the undesirable completions of the training rows. */
 public final class LabelBalance implements Serializable {

@@ -11,17 +11,17 @@ import org.waggle.common.data.Split;
 import org.waggle.common.data.TrainingSequence;
 import org.waggle.common.message.Term;
 import org.waggle.driver.dataset.schema.BadRow;
-import org.waggle.executor.gradient.CompletionEncoder;
-import org.waggle.executor.image.ProblemImages;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.learn.gradient.CompletionEncoder;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.prompt.EpisodeFormat;
-import org.waggle.executor.task.Packing;
-import org.waggle.executor.task.Preprocessing;
-import org.waggle.executor.task.RowTask;
-import org.waggle.executor.tokenizer.LengthLimit;
-import org.waggle.executor.tokenizer.MaskedTokens;
-import org.waggle.executor.tokenizer.Truncation;
+import org.waggle.executor.prompt.image.ProblemImages;
+import org.waggle.executor.prompt.task.Packing;
+import org.waggle.executor.prompt.task.Preprocessing;
+import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.text.tokenizer.LengthLimit;
+import org.waggle.executor.text.tokenizer.MaskedTokens;
+import org.waggle.executor.text.tokenizer.Truncation;
 
 /** Applies a text model's length limits to the rows of one split. */
 record LengthCheck(RowTask settings, RequiredColumns required, ModelSpec model, Split split) {

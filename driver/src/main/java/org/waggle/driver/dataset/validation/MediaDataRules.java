@@ -14,14 +14,14 @@ import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.driver.dataset.source.DataOrigin;
 import org.waggle.driver.dataset.source.FileSchemaInference;
 import org.waggle.driver.dataset.source.ImageHints;
-import org.waggle.executor.policy.MediaShape;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.model.policy.MediaShape;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.prompt.Prompts;
-import org.waggle.executor.task.Dataset;
-import org.waggle.executor.task.Preprocessing;
-import org.waggle.executor.task.RowTask;
-import org.waggle.executor.tokenizer.Truncation;
+import org.waggle.executor.prompt.task.Dataset;
+import org.waggle.executor.prompt.task.Preprocessing;
+import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.text.tokenizer.Truncation;
 
 /** The data rules for a media model: each row has a short prompt and, for SFT, an example that the model can read. */
 record MediaDataRules(RowTask settings, RequiredColumns required, ModelSpec model, MediaShape shape)

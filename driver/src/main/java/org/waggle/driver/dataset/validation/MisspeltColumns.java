@@ -9,8 +9,8 @@ import org.waggle.common.failure.RunException;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.ColumnPath;
 import org.waggle.driver.dataset.source.Source;
-import org.waggle.executor.task.RowTask;
-import org.waggle.executor.task.Table;
+import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.prompt.task.Table;
 
 /** Rejects configured columns that no row has, since they are more likely misspelt than optional. */
 public record MisspeltColumns(Source source, RowTask settings) {

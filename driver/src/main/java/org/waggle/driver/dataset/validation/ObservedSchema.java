@@ -26,7 +26,7 @@ import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.driver.dataset.source.ClassLabels;
 import org.waggle.driver.dataset.source.DataOrigin;
 import org.waggle.driver.dataset.unread.UnreadColumns;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.RowTask;
 
 /**
  * Collects the schema of all rows while they are examined, which saves a pass over the data. Merging is idempotent and

@@ -4,7 +4,7 @@ import java.io.Serializable;
 import org.waggle.common.data.Problem;
 import org.waggle.driver.dataset.unread.ColumnSurvey;
 import org.waggle.driver.dataset.unread.Findings;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.RowTask;
 
 /** What one partition's training rows hold that is not read, and what only shows when they are counted. */
 public record PartitionSurvey(

@@ -8,11 +8,11 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Task;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.task.Packing;
-import org.waggle.executor.task.Preprocessing;
-import org.waggle.executor.task.RowTask;
-import org.waggle.executor.tokenizer.Truncation;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.prompt.task.Packing;
+import org.waggle.executor.prompt.task.Preprocessing;
+import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.text.tokenizer.Truncation;
 
 /** Refuses truncation and preprocessing settings that the readers of a text dataset cannot honor. */
 record PreprocessingCheck(RowTask settings, RequiredColumns required, ModelSpec model) {

@@ -7,10 +7,10 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.TrainingSequence;
 import org.waggle.common.failure.RunException;
-import org.waggle.executor.gradient.CompletionEncoder;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.TokenizerCache;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.learn.gradient.CompletionEncoder;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.TokenizerCache;
+import org.waggle.executor.prompt.task.RowTask;
 
 /**
  * The token counts of a problem as training will see it.

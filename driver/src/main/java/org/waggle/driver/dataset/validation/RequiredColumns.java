@@ -17,9 +17,9 @@ import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Task;
+import org.waggle.executor.prompt.task.DerivedTask;
+import org.waggle.executor.prompt.task.RowTask;
 import org.waggle.executor.score.OwnRowsOnly;
-import org.waggle.executor.task.DerivedTask;
-import org.waggle.executor.task.RowTask;
 
 /**
  * The values that a row must have besides its prompt. Held-out problems are used for sampling and scoring, so they need

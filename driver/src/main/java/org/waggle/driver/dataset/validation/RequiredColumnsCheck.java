@@ -13,9 +13,9 @@ import org.waggle.common.spi.Reward;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.ColumnPath;
 import org.waggle.driver.dataset.schema.RowValues;
+import org.waggle.executor.prompt.task.Labels;
+import org.waggle.executor.prompt.task.RowTask;
 import org.waggle.executor.score.OwnRowsOnly;
-import org.waggle.executor.task.Labels;
-import org.waggle.executor.task.RowTask;
 
 /** Finds a row's missing columns, and rejects the row if the recipe requires one of them. */
 public record RequiredColumnsCheck(RowTask settings, RequiredColumns required) implements Serializable {

@@ -11,8 +11,8 @@ import org.waggle.common.data.Problem;
 import org.waggle.driver.dataset.format.RowMessages;
 import org.waggle.driver.dataset.image.RowImages;
 import org.waggle.driver.dataset.schema.RowValues;
-import org.waggle.executor.task.RowTask;
-import org.waggle.executor.tokenizer.ReservedExtra;
+import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.text.tokenizer.ReservedExtra;
 
 /** Adds the {@link ReservedExtra} values that depend on how the recipe uses a row. */
 public record ReservedValues(RowTask settings, RequiredColumns required) {

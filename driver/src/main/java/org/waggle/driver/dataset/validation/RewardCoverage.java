@@ -12,8 +12,8 @@ import org.waggle.common.spi.Reward;
 import org.waggle.common.warning.Warning;
 import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.dataset.schema.Quote;
+import org.waggle.executor.prompt.task.RowTask;
 import org.waggle.executor.score.OwnRowsOnly;
-import org.waggle.executor.task.RowTask;
 
 /** Counts the rows of a mixed dataset that each reward scores. */
 public final class RewardCoverage implements Serializable {

@@ -13,9 +13,9 @@ import org.waggle.driver.dataset.source.DataOrigin;
 import org.waggle.driver.dataset.source.FileSummary;
 import org.waggle.driver.dataset.source.MediaReferences;
 import org.waggle.driver.dataset.source.Source;
-import org.waggle.executor.task.DataFormat;
-import org.waggle.executor.task.Dataset;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.DataFormat;
+import org.waggle.executor.prompt.task.Dataset;
+import org.waggle.executor.prompt.task.RowTask;
 
 /** What the rows of a dataset hold. */
 public enum RowContent {

@@ -15,7 +15,7 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.util.TaskCompletionListener;
 import org.waggle.common.data.Problem;
 import org.waggle.common.spi.Reward;
-import org.waggle.executor.guard.Background;
+import org.waggle.executor.call.guard.Background;
 import org.waggle.executor.score.OwnRowsOnly;
 
 /** Asks the rewards whether to drop a task's valid rows, for several rows at once, since that may run programs. */

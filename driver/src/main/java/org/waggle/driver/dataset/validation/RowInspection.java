@@ -14,14 +14,14 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.storage.CellJson;
 import org.waggle.driver.dataset.format.RenderedChat;
-import org.waggle.executor.image.ImageMessages;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.prompt.PromptInspection;
-import org.waggle.executor.reward.AcceptedAnswers;
-import org.waggle.executor.task.RowTask;
-import org.waggle.executor.task.Table;
-import org.waggle.executor.tokenizer.ReservedExtra;
+import org.waggle.executor.prompt.image.ImageMessages;
+import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.prompt.task.Table;
+import org.waggle.executor.score.reward.AcceptedAnswers;
+import org.waggle.executor.text.tokenizer.ReservedExtra;
 
 /**
  * Finds the {@link RowHint}s of a text model's training row.

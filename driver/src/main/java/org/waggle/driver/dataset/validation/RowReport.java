@@ -11,12 +11,12 @@ import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.driver.dataset.unread.RowSurvey;
 import org.waggle.driver.dataset.unread.TextConversions;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.prompt.PromptInspection;
-import org.waggle.executor.reward.ExactMatch;
-import org.waggle.executor.reward.math.MathAnswer;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.score.reward.ExactMatch;
+import org.waggle.executor.score.reward.math.MathAnswer;
 
 /** Collects what a valid training row contributes to the warnings about its dataset. */
 record RowReport(

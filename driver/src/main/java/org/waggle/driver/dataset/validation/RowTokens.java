@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Map;
 import org.waggle.common.data.Problem;
 import org.waggle.executor.prompt.Prompts;
-import org.waggle.executor.task.RowTask;
-import org.waggle.executor.tokenizer.MaskedTokens;
-import org.waggle.executor.tokenizer.ReservedExtra;
+import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.text.tokenizer.MaskedTokens;
+import org.waggle.executor.text.tokenizer.ReservedExtra;
 
 /** Tokenizes all that a problem holds, including the completions that the recipe's phases do not train on. */
 final class RowTokens {

@@ -33,16 +33,16 @@ import org.waggle.driver.dataset.reader.RowLocation;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.driver.dataset.schema.Schema;
-import org.waggle.executor.guard.Background;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.call.guard.Background;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.prompt.Prompts;
-import org.waggle.executor.task.BadRowAction;
-import org.waggle.executor.task.Labels;
-import org.waggle.executor.task.Preprocessing;
-import org.waggle.executor.task.RowTask;
-import org.waggle.executor.tokenizer.MaskedTokens;
-import org.waggle.executor.tokenizer.ReservedExtra;
+import org.waggle.executor.prompt.task.BadRowAction;
+import org.waggle.executor.prompt.task.Labels;
+import org.waggle.executor.prompt.task.Preprocessing;
+import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.text.tokenizer.MaskedTokens;
+import org.waggle.executor.text.tokenizer.ReservedExtra;
 
 /**
  * Validates each row independently: builds its problem, checks its length and assigns its split.

@@ -13,10 +13,10 @@ import org.waggle.driver.dataset.reader.RowDecoder;
 import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.driver.dataset.source.DataOrigin;
 import org.waggle.driver.dataset.source.UnreadFiles;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.TokenizerCache;
-import org.waggle.executor.task.Dataset;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.TokenizerCache;
+import org.waggle.executor.prompt.task.Dataset;
+import org.waggle.executor.prompt.task.RowTask;
 
 /** The data rules for a text model: each row must fit the model's chat template and context length. */
 record TextDataRules(RowTask settings, RequiredColumns required, ModelSpec model) implements DataRules {

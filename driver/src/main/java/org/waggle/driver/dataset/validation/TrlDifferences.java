@@ -13,11 +13,11 @@ import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.warning.Log;
 import org.waggle.driver.dataset.format.RenderedChat;
 import org.waggle.driver.dataset.schema.Schema;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.prompt.PromptInspection;
-import org.waggle.executor.task.Preprocessing;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.Preprocessing;
+import org.waggle.executor.prompt.task.RowTask;
 
 /** Notes where rows are read as documented, but otherwise than in TRL. That is routine, and so not a warning. */
 record TrlDifferences(RowTask settings, RequiredColumns required, Schema schema, ModelSpec model) {

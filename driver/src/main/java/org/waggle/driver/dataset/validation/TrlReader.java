@@ -17,9 +17,9 @@ import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.executor.engine.ImageIds;
 import org.waggle.executor.prompt.Prompts;
 import org.waggle.executor.prompt.TrlTokens;
-import org.waggle.executor.task.Preprocessing;
-import org.waggle.executor.task.RowTask;
-import org.waggle.executor.tokenizer.MaskedTokens;
+import org.waggle.executor.prompt.task.Preprocessing;
+import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.text.tokenizer.MaskedTokens;
 
 /**
  * Converts rows to problems under {@link Preprocessing.Trl}.

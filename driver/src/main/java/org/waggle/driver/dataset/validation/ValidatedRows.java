@@ -13,7 +13,7 @@ import org.waggle.common.data.Chat;
 import org.waggle.common.data.Problem;
 import org.waggle.driver.dataset.format.Fingerprint;
 import org.waggle.driver.dataset.reader.RowLocation;
-import org.waggle.executor.tokenizer.ReservedExtra;
+import org.waggle.executor.text.tokenizer.ReservedExtra;
 
 /** The schema and factory methods of validated dataset rows, as Spark shuffles them. */
 public final class ValidatedRows {

@@ -10,7 +10,7 @@ import org.waggle.common.warning.RunWarning;
 import org.waggle.driver.observe.metrics.MetricsLine;
 import org.waggle.driver.observe.metrics.NumberText;
 import org.waggle.driver.observe.metrics.ScoreChange;
-import org.waggle.executor.evaluator.Drift;
+import org.waggle.executor.score.evaluator.Drift;
 
 /**
  * The summary printed at the end of a run.

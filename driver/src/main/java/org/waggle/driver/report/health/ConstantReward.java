@@ -6,8 +6,8 @@ import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Verifier;
 import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.observe.metrics.NumberText;
-import org.waggle.executor.reward.Finished;
-import org.waggle.executor.reward.Length;
+import org.waggle.executor.score.reward.Finished;
+import org.waggle.executor.score.reward.Length;
 
 /**
  * Warns when a reward channel gives all completions the same score for several steps. A channel that has varied before

@@ -4,7 +4,7 @@ import java.util.List;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.driver.train.phase.Reinforcement;
-import org.waggle.executor.advantage.NoAdvantage;
+import org.waggle.executor.learn.advantage.NoAdvantage;
 
 /** Finds phases that estimate a policy gradient from samples which do not follow the policy. */
 public final class GuidedTraining {

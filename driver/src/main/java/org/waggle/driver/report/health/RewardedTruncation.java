@@ -6,7 +6,7 @@ import org.waggle.common.recipe.Components;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.train.rollout.TruncatedCredit;
-import org.waggle.executor.advantage.MaskTruncated;
+import org.waggle.executor.learn.advantage.MaskTruncated;
 
 /**
  * Warns when a good part of a verifier's credit goes to truncated completions. A few of them end in the right number by

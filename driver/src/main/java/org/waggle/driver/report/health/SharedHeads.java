@@ -8,10 +8,10 @@ import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Reward;
-import org.waggle.executor.reward.Ensemble;
-import org.waggle.executor.reward.model.ModelReward;
-import org.waggle.executor.task.DerivedTask;
-import org.waggle.executor.task.Query;
+import org.waggle.executor.prompt.task.DerivedTask;
+import org.waggle.executor.prompt.task.Query;
+import org.waggle.executor.score.reward.Ensemble;
+import org.waggle.executor.score.reward.model.ModelReward;
 
 /** Warns when a query reads {@code bald} from the heads of one reward model, which is a poor measure of uncertainty. */
 public final class SharedHeads {

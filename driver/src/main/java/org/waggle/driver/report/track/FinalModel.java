@@ -12,11 +12,11 @@ import org.apache.hadoop.fs.Path;
 import org.waggle.common.data.Precision;
 import org.waggle.common.spi.TrackedModel;
 import org.waggle.common.storage.Storage;
-import org.waggle.executor.inference.InferenceModel;
-import org.waggle.executor.inference.ModelLoader;
 import org.waggle.executor.model.ModelChoice;
 import org.waggle.executor.model.ModelFolder;
 import org.waggle.executor.model.ModelSource;
+import org.waggle.executor.rollout.inference.InferenceModel;
+import org.waggle.executor.rollout.inference.ModelLoader;
 
 /**
  * Completes a checkpoint's models so that they can be used without their run. Adapters are not merged, since that would

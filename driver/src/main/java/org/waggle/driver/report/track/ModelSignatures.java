@@ -14,8 +14,8 @@ import org.waggle.driver.dataset.format.InferenceRows;
 import org.waggle.driver.dataset.schema.ColumnTemplate;
 import org.waggle.driver.spark.Release;
 import org.waggle.executor.engine.TextShape;
-import org.waggle.executor.inference.InferenceModel;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.rollout.inference.InferenceModel;
 
 /** Derives the columns that batch inference reads from those that a model was trained on. */
 final class ModelSignatures {

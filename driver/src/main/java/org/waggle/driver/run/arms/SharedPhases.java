@@ -10,7 +10,7 @@ import org.waggle.common.recipe.ModelRecipe.Pretrained;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.yaml.RecipeWriter;
-import org.waggle.executor.policy.ValueHead;
+import org.waggle.executor.model.policy.ValueHead;
 
 /**
  * Finds the leading phases that arms of a comparison share, with identical settings and seed, so that they run only

@@ -39,10 +39,10 @@ import org.waggle.driver.train.context.StopSignal;
 import org.waggle.driver.train.plan.Lengths;
 import org.waggle.driver.train.stage.heldout.EvaluationStage;
 import org.waggle.driver.train.stage.heldout.Measurement;
+import org.waggle.executor.call.python.PythonCode;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.Models;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.python.PythonCode;
+import org.waggle.executor.model.policy.ModelSpec;
 
 /** Measures a model with the evaluators and the validation loss of a recipe, through the same stages as training. */
 public final class Evaluation {

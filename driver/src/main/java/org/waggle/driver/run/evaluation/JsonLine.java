@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.LocalFiles;
 import org.waggle.common.storage.TextFiles;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /**
  * One object of a JSON Lines stream.

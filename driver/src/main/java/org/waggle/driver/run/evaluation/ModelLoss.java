@@ -26,10 +26,10 @@ import org.waggle.driver.train.stage.CheckpointStage;
 import org.waggle.driver.train.stage.heldout.Measurement;
 import org.waggle.driver.train.stage.heldout.ValidationStage;
 import org.waggle.executor.model.Model;
+import org.waggle.executor.model.policy.DecoderWeights;
+import org.waggle.executor.model.policy.InitialWeights;
+import org.waggle.executor.model.policy.Modality;
 import org.waggle.executor.model.storage.StoredWeights;
-import org.waggle.executor.policy.DecoderWeights;
-import org.waggle.executor.policy.InitialWeights;
-import org.waggle.executor.policy.Modality;
 
 /**
  * Describes how to compute a model's validation loss outside training.

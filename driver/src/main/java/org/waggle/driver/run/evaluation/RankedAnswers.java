@@ -15,7 +15,7 @@ import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import org.waggle.common.failure.RunException;
 import org.waggle.driver.train.stage.heldout.Measurement;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.RowTask;
 
 /**
  * Evaluates a reward on a file of answers labelled as correct or incorrect, with one problem per line.

@@ -30,11 +30,11 @@ import org.waggle.common.recipe.RewardRecipe;
 import org.waggle.driver.dataset.format.DatasetFormats;
 import org.waggle.driver.dataset.format.InferenceRows;
 import org.waggle.driver.dataset.schema.BadRow;
-import org.waggle.executor.reward.external.FunctionReward;
+import org.waggle.executor.prompt.task.RowTask;
 import org.waggle.executor.score.OwnRowsOnly;
 import org.waggle.executor.score.ScoreWorker;
-import org.waggle.executor.task.RowTask;
-import org.waggle.executor.tokenizer.ReservedExtra;
+import org.waggle.executor.score.reward.external.FunctionReward;
+import org.waggle.executor.text.tokenizer.ReservedExtra;
 
 /**
  * Scores given texts the same way that training scores completions.

@@ -13,7 +13,7 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Json;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Log;
-import org.waggle.executor.python.PythonCode;
+import org.waggle.executor.call.python.PythonCode;
 
 /** Which version of each Python reward and environment trained which steps of a run. */
 public record CodeHistory(Storage storage, RunFolder folder, Log log) {

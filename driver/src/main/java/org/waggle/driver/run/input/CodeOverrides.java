@@ -19,7 +19,7 @@ import org.waggle.common.recipe.yaml.YamlPath;
 import org.waggle.common.recipe.yaml.YamlText;
 import org.waggle.common.storage.Json;
 import org.waggle.common.storage.UserEnvironment;
-import org.waggle.executor.python.PythonCode;
+import org.waggle.executor.call.python.PythonCode;
 
 /**
  * Finds the Python rewards and environments that a resume's overrides correct. An override sets one key of such a

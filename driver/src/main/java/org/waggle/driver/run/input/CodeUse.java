@@ -8,7 +8,7 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Resources;
 import org.waggle.common.spi.Resources.Declared;
 import org.waggle.common.spi.Reward;
-import org.waggle.executor.python.PythonComponent;
+import org.waggle.executor.call.python.PythonComponent;
 
 /**
  * A reward or an environment of a recipe that is the user's Python code.

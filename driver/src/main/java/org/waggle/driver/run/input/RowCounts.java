@@ -23,10 +23,10 @@ import org.waggle.driver.observe.metrics.NumberText;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.train.plan.Lengths;
 import org.waggle.executor.model.Models;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.task.DerivedTask;
-import org.waggle.executor.task.Query;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.prompt.task.DerivedTask;
+import org.waggle.executor.prompt.task.Query;
+import org.waggle.executor.prompt.task.RowTask;
 
 /** Counts, before the first step, the usable rows of each phase whose schedule depends on passes over its data. */
 public final class RowCounts {

@@ -14,9 +14,9 @@ import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.Models;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.task.DerivedTask;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.prompt.task.DerivedTask;
+import org.waggle.executor.prompt.task.RowTask;
 
 /** Opens the datasets and tables of a recipe and its nodes. */
 public final class RunData {

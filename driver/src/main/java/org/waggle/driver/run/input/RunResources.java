@@ -16,8 +16,8 @@ import org.waggle.driver.spark.files.ClusterLibraries;
 import org.waggle.driver.spark.files.ClusterResources;
 import org.waggle.driver.spark.files.SharedPaths;
 import org.waggle.driver.train.plan.Lengths;
-import org.waggle.executor.python.PythonCode;
-import org.waggle.executor.vllm.Publications;
+import org.waggle.executor.call.python.PythonCode;
+import org.waggle.executor.rollout.vllm.Publications;
 
 /** Prepares the executors for a run: its folders, and the files and models that its recipe declares. */
 public record RunResources(JavaSparkContext spark, RunFolder folder) {

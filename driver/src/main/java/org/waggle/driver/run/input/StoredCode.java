@@ -15,8 +15,8 @@ import org.waggle.common.spi.Resource;
 import org.waggle.common.spi.Resources;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.format.Fingerprint;
-import org.waggle.executor.python.PythonCode;
-import org.waggle.executor.python.PythonComponent;
+import org.waggle.executor.call.python.PythonCode;
+import org.waggle.executor.call.python.PythonComponent;
 
 /** The Python code in a run's folder. Like the data, it is copied once, and only a correction replaces it. */
 public record StoredCode(Storage storage, RunFolder folder) {

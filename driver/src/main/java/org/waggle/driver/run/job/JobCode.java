@@ -7,10 +7,10 @@ import org.apache.spark.SparkConf;
 import org.waggle.common.recipe.Components;
 import org.waggle.common.spi.Job;
 import org.waggle.driver.train.context.RunCode;
-import org.waggle.executor.python.PythonCode;
-import org.waggle.executor.python.WorkerProgram;
-import org.waggle.executor.reward.external.AdaptedPython;
-import org.waggle.executor.reward.external.PythonProgram;
+import org.waggle.executor.call.python.PythonCode;
+import org.waggle.executor.call.python.WorkerProgram;
+import org.waggle.executor.score.reward.external.AdaptedPython;
+import org.waggle.executor.score.reward.external.PythonProgram;
 
 /**
  * A job whose Python components carry their source code, so that it reaches executors with the Spark tasks. Closing

@@ -39,7 +39,7 @@ import org.waggle.driver.train.context.StopSignal;
 import org.waggle.driver.train.phase.PhasePlugin;
 import org.waggle.driver.train.recovery.ResumeHint;
 import org.waggle.driver.train.store.RecordTable;
-import org.waggle.executor.python.PythonCode;
+import org.waggle.executor.call.python.PythonCode;
 
 /** Runs a {@link Job} in a run folder, from its latest intact checkpoint if there is one. */
 public final class JobRun {

@@ -4,7 +4,7 @@ import java.util.Optional;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.message.Term;
-import org.waggle.executor.vllm.NoServerException;
+import org.waggle.executor.rollout.vllm.NoServerException;
 
 /** Finds Waggle's own failure in one that Spark may have wrapped. */
 public final class Failures {

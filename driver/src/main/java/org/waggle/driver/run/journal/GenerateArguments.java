@@ -10,8 +10,8 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.observe.progress.Shell;
 import org.waggle.driver.train.phase.RunRules;
 import org.waggle.driver.train.store.RunImages;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.tokenizer.ReservedExtra;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.text.tokenizer.ReservedExtra;
 
 /** The arguments of {@code waggle generate} that a run's closing summary suggests. */
 record GenerateArguments(Recipe recipe, RunFolder folder, Storage storage) {

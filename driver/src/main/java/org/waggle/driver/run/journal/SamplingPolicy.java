@@ -17,8 +17,8 @@ import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.train.context.RunContext;
 import org.waggle.driver.train.plan.Step;
-import org.waggle.executor.vllm.Publication;
-import org.waggle.executor.vllm.Publications;
+import org.waggle.executor.rollout.vllm.Publication;
+import org.waggle.executor.rollout.vllm.Publications;
 
 /**
  * The part of a checkpoint that {@code rollouts.staleness: 1} adds: the older policy that the next step samples from.

@@ -22,7 +22,7 @@ import org.waggle.driver.spark.OnlyProcess;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.spark.TaskGpus;
 import org.waggle.executor.engine.KvCache;
-import org.waggle.executor.policy.SlotPlanner;
+import org.waggle.executor.model.policy.SlotPlanner;
 
 /**
  * Chooses settings that fit a GPU. They depend on its total memory, never on what happens to be free.

@@ -10,7 +10,7 @@ import org.waggle.driver.run.memory.estimate.RunMemory;
 import org.waggle.driver.run.memory.estimate.SlotRange;
 import org.waggle.executor.model.QuantizedModels;
 import org.waggle.executor.model.lora.LoraTargets;
-import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.model.policy.ModelSpec;
 
 /** A change to a recipe that may save memory. It is suggested only if it lowers the recipe's memory estimate. */
 enum Remedy {

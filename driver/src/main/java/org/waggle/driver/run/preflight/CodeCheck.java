@@ -13,11 +13,11 @@ import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.OnExecutor;
 import org.waggle.driver.train.context.RunCode;
 import org.waggle.driver.train.script.ScriptFunctions;
-import org.waggle.executor.inference.EpisodeRunner;
+import org.waggle.executor.call.python.PythonCode;
 import org.waggle.executor.model.Models;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.python.PythonCode;
-import org.waggle.executor.reward.external.PythonFunction;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.rollout.inference.EpisodeRunner;
+import org.waggle.executor.score.reward.external.PythonFunction;
 
 /**
  * Tries a recipe's environment and Python rewards before a run stores their code.

@@ -5,7 +5,7 @@ import java.util.stream.Stream;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.recipe.DeferredRecipeError;
 import org.waggle.common.recipe.Recipe;
-import org.waggle.executor.policy.Modality;
+import org.waggle.executor.model.policy.Modality;
 
 /** Checks that a recipe's completions leave room for a prompt in a model's context. */
 record ContextCheck(Recipe recipe, Modality model) {

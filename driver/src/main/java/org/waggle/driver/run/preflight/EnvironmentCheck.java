@@ -25,16 +25,16 @@ import org.waggle.common.warning.Warning;
 import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.dataset.snapshot.SnapshotTask;
 import org.waggle.driver.dataset.tables.ReferenceCheck;
-import org.waggle.executor.environment.PythonEnvironment;
-import org.waggle.executor.episode.EnvironmentReward;
-import org.waggle.executor.episode.Openings;
-import org.waggle.executor.guard.Guarded;
-import org.waggle.executor.inference.EpisodeRunner;
+import org.waggle.executor.call.guard.Guarded;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.Models;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.prompt.EpisodeFormat;
+import org.waggle.executor.rollout.episode.EnvironmentReward;
+import org.waggle.executor.rollout.episode.Openings;
+import org.waggle.executor.rollout.inference.EpisodeRunner;
+import org.waggle.executor.score.environment.PythonEnvironment;
 
 /**
  * Opens the episode of a recipe's first problem before training, where {@code failed-rewards: drop} cannot hide a

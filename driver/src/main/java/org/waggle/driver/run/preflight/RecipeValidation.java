@@ -13,9 +13,9 @@ import org.waggle.driver.run.session.RunPart;
 import org.waggle.driver.train.phase.FirstProblems;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.Models;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.task.DerivedTask;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.prompt.task.DerivedTask;
+import org.waggle.executor.prompt.task.RowTask;
 
 /** Checks a resolved recipe against its models, before a run is created. */
 public final class RecipeValidation {

@@ -24,15 +24,15 @@ import org.waggle.driver.run.memory.estimate.RunMemory;
 import org.waggle.driver.train.phase.RunRules;
 import org.waggle.driver.train.script.ScriptChannel;
 import org.waggle.driver.train.script.ScriptFunctions;
-import org.waggle.executor.evaluator.EvaluatorTask;
-import org.waggle.executor.guard.Guarded;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.python.PythonCode;
-import org.waggle.executor.python.WorkerProgram;
-import org.waggle.executor.reward.external.PlannedCall;
-import org.waggle.executor.reward.external.PythonFunction;
-import org.waggle.executor.task.DerivedTask;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.call.guard.Guarded;
+import org.waggle.executor.call.python.PythonCode;
+import org.waggle.executor.call.python.WorkerProgram;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.prompt.task.DerivedTask;
+import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.score.evaluator.EvaluatorTask;
+import org.waggle.executor.score.reward.external.PlannedCall;
+import org.waggle.executor.score.reward.external.PythonFunction;
 
 /**
  * Loads a recipe's Python rewards before training, and compares their parameters with the columns of a first problem.

@@ -2,7 +2,7 @@ package org.waggle.driver.run.preflight;
 
 import java.util.Optional;
 import org.waggle.common.recipe.DeferredRecipeError;
-import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.model.policy.ModelSpec;
 
 /** Checks that a model's shards fit Java's buffers, which a run might otherwise learn at its first checkpoint. */
 record ShardCheck(int shards, ModelSpec model) {

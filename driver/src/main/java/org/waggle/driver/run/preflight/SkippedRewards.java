@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Set;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.driver.dataset.snapshot.SnapshotTask;
-import org.waggle.executor.reward.external.TrlReward;
+import org.waggle.executor.prompt.task.RowTask;
 import org.waggle.executor.score.OwnRowsOnly;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.score.reward.external.TrlReward;
 
 /** Warns of rewards that {@link OwnRowsOnly} skips, so that a misnamed answer column does not go unnoticed. */
 final class SkippedRewards {

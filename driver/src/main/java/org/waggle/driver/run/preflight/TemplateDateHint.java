@@ -9,14 +9,14 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
 import org.waggle.common.recipe.Recipe;
-import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.call.guard.Guarded;
 import org.waggle.executor.model.Model;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.prompt.PromptInspection;
 import org.waggle.executor.prompt.Prompts;
-import org.waggle.executor.task.DerivedTask;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.DerivedTask;
+import org.waggle.executor.prompt.task.RowTask;
 
 /**
  * Warns that a chat template inserts the current date. Waggle supplies a fixed date instead, so that prompts are the

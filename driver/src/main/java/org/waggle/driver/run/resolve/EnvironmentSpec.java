@@ -19,11 +19,11 @@ import org.waggle.driver.run.input.StoredCode;
 import org.waggle.driver.run.input.StoredPaths;
 import org.waggle.driver.spark.files.ClusterResources;
 import org.waggle.driver.train.phase.PhasePlugin;
-import org.waggle.executor.environment.PythonEnvironment;
-import org.waggle.executor.inference.EpisodeRunner;
+import org.waggle.executor.call.python.PythonCode;
+import org.waggle.executor.call.python.WorkerProgram;
 import org.waggle.executor.model.RunFolders;
-import org.waggle.executor.python.PythonCode;
-import org.waggle.executor.python.WorkerProgram;
+import org.waggle.executor.rollout.inference.EpisodeRunner;
+import org.waggle.executor.score.environment.PythonEnvironment;
 
 /**
  * An environment that the user names for use outside a training run.

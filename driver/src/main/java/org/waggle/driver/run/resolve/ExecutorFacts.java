@@ -17,7 +17,7 @@ import org.waggle.driver.spark.RunningCluster;
 import org.waggle.driver.spark.TaskGpus;
 import org.waggle.driver.spark.Transfers;
 import org.waggle.executor.engine.runtime.Libtorch;
-import org.waggle.executor.natives.CudaDriver;
+import org.waggle.executor.host.natives.CudaDriver;
 
 /** What resolving a recipe can find out about the executors. Asking may start Spark. */
 final class ExecutorFacts {

@@ -7,11 +7,11 @@ import org.waggle.common.recipe.AdapterRecipe;
 import org.waggle.common.recipe.resolve.ResolutionContext.Checkpoint;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
-import org.waggle.executor.image.ImageProcessor;
 import org.waggle.executor.model.ModelSource;
 import org.waggle.executor.model.lora.LoraSelection;
-import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.prompt.ChatTemplate;
+import org.waggle.executor.prompt.image.ImageProcessor;
 
 /** What resolving a recipe finds out about its models. Each is read once, for all keys. */
 public final class ModelFacts {

@@ -7,7 +7,7 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.driver.dataset.source.TableSchemaInference;
 import org.waggle.driver.train.replay.RecordedSamples;
 import org.waggle.driver.train.store.RolloutTable;
-import org.waggle.executor.task.Query;
+import org.waggle.executor.prompt.task.Query;
 
 /** Validates the queries of replay phases before any rollout exists. */
 final class ReplayQueries {

@@ -46,10 +46,10 @@ import org.waggle.driver.train.store.RolloutTable;
 import org.waggle.executor.model.ModelSource;
 import org.waggle.executor.model.RunFolders;
 import org.waggle.executor.model.SavedSettings;
-import org.waggle.executor.task.DataFormat;
-import org.waggle.executor.task.Query;
-import org.waggle.executor.task.RowTask;
-import org.waggle.executor.task.Table;
+import org.waggle.executor.prompt.task.DataFormat;
+import org.waggle.executor.prompt.task.Query;
+import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.prompt.task.Table;
 
 /** Supplies the facts needed to resolve a recipe: the cluster, and the models and data in storage. */
 public final class RunResolutionContext implements ResolutionContext {

@@ -17,9 +17,9 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.run.preflight.MediaCheck;
 import org.waggle.driver.train.phase.PhasePlugin;
 import org.waggle.driver.train.phase.RunRules;
-import org.waggle.executor.inference.ComponentModels;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.SlotPlanner;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.SlotPlanner;
+import org.waggle.executor.rollout.inference.ComponentModels;
 import org.waggle.executor.score.SamplerRunner;
 import org.waggle.executor.score.ScoreWorker;
 

@@ -14,9 +14,9 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.run.evaluation.Evaluation;
 import org.waggle.driver.run.journal.Reports;
 import org.waggle.driver.train.stage.heldout.Measurement;
-import org.waggle.executor.inference.ModelLoader;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.ModelChoice;
+import org.waggle.executor.rollout.inference.ModelLoader;
 
 /**
  * Compares a run's model with the promoted model, on the same problems and with the same sampling seeds.

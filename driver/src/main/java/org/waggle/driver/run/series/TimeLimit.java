@@ -7,7 +7,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.waggle.driver.train.context.StopSignal;
-import org.waggle.executor.guard.Background;
+import org.waggle.executor.call.guard.Background;
 
 /** Stops training when its time is up, but not before one step has finished. */
 final class TimeLimit implements AutoCloseable {

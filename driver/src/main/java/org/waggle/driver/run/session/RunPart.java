@@ -21,9 +21,9 @@ import org.waggle.common.spi.Reward;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.run.memory.estimate.JudgePlan;
 import org.waggle.driver.run.memory.estimate.MemorySupport;
-import org.waggle.executor.inference.ModelJudge;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.Models;
+import org.waggle.executor.rollout.inference.ModelJudge;
 
 /**
  * Consecutive phases of a run that train one model. Only that model is held as training state. A model trained by an

@@ -37,9 +37,9 @@ import org.waggle.driver.train.stage.UpdateStage;
 import org.waggle.executor.engine.ActivationReuse;
 import org.waggle.executor.engine.loaded.SparePool;
 import org.waggle.executor.model.Model;
-import org.waggle.executor.policy.PolicyCache;
-import org.waggle.executor.vllm.Fleet;
-import org.waggle.executor.vllm.Publications;
+import org.waggle.executor.model.policy.PolicyCache;
+import org.waggle.executor.rollout.vllm.Fleet;
+import org.waggle.executor.rollout.vllm.Publications;
 
 /**
  * A recipe opened on a Spark session: its models and the stages that all commands share.

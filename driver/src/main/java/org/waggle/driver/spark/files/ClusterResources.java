@@ -20,12 +20,12 @@ import org.waggle.common.spi.Resources.Declared;
 import org.waggle.common.storage.FileBundle;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.spark.HadoopSettings;
-import org.waggle.executor.hub.HubId;
+import org.waggle.executor.call.python.PythonCode;
+import org.waggle.executor.host.hub.HubId;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.ModelSource;
 import org.waggle.executor.model.RunFolders;
 import org.waggle.executor.model.storage.BaseFingerprint;
-import org.waggle.executor.python.PythonCode;
 
 /**
  * Makes the files and models that components declare available to executors. It sends small files, offers Hub models,

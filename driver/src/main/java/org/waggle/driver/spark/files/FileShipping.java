@@ -18,8 +18,8 @@ import org.waggle.common.spi.Resources.Declared;
 import org.waggle.common.storage.FileBundle;
 import org.waggle.common.storage.UserEnvironment;
 import org.waggle.driver.spark.SparkSessions;
-import org.waggle.executor.hub.CacheUse;
-import org.waggle.executor.python.PythonCode;
+import org.waggle.executor.call.python.PythonCode;
+import org.waggle.executor.host.hub.CacheUse;
 
 /** Sends declared files through Spark's file server, which also serves executors that join later. */
 final class FileShipping {

@@ -16,13 +16,13 @@ import java.util.stream.Stream;
 import org.apache.spark.SparkEnv;
 import org.waggle.common.storage.Json;
 import org.waggle.driver.spark.DriverEndpoint;
-import org.waggle.executor.cuda.Pythons;
-import org.waggle.executor.hub.CacheUse;
-import org.waggle.executor.hub.ExecutorSnapshots;
-import org.waggle.executor.hub.HubEnvironment;
-import org.waggle.executor.hub.HubId;
-import org.waggle.executor.hub.ModelCache;
-import org.waggle.executor.hub.SnapshotOffer;
+import org.waggle.executor.host.cuda.Pythons;
+import org.waggle.executor.host.hub.CacheUse;
+import org.waggle.executor.host.hub.ExecutorSnapshots;
+import org.waggle.executor.host.hub.HubEnvironment;
+import org.waggle.executor.host.hub.HubId;
+import org.waggle.executor.host.hub.ModelCache;
+import org.waggle.executor.host.hub.SnapshotOffer;
 
 /** Tells executors which Hub models the driver offers. Replies are text, because Spark's RPC has no Waggle classes. */
 public final class HubEndpoint implements UnaryOperator<Object> {

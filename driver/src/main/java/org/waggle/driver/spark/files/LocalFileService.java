@@ -16,7 +16,7 @@ import org.waggle.common.storage.Umask;
 import org.waggle.common.storage.UmaskSettings;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.SparkSessions;
-import org.waggle.executor.hub.CacheUse;
+import org.waggle.executor.host.hub.CacheUse;
 
 /** Performs the file operations on this process's local disk. */
 final class LocalFileService implements FileService {

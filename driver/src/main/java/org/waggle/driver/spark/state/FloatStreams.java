@@ -8,7 +8,7 @@ import java.nio.ByteOrder;
 import java.nio.FloatBuffer;
 import java.nio.ShortBuffer;
 import org.waggle.common.data.BFloat16;
-import org.waggle.executor.optimizer.ShardLoops;
+import org.waggle.executor.engine.optimizer.ShardLoops;
 
 /**
  * Encodes vectors as a length and little-endian values. They pass through one chunk that stays in the CPU's cache, so a

@@ -11,8 +11,8 @@ import org.waggle.common.recipe.GradientTransport;
 import org.waggle.driver.spark.lend.Fetch;
 import org.waggle.driver.spark.lend.LostLoanException;
 import org.waggle.driver.spark.state.LocalGradientTransfer.Ticket;
-import org.waggle.executor.optimizer.GradientValues;
-import org.waggle.executor.optimizer.ShardLoops;
+import org.waggle.executor.engine.optimizer.GradientValues;
+import org.waggle.executor.engine.optimizer.ShardLoops;
 
 /** One lane's part of one shard of the gradient, or the sum of one task's lanes under the number of the first. */
 public final class GradientShard implements Serializable {

@@ -8,8 +8,8 @@ import org.waggle.common.recipe.GradientTransport;
 import org.waggle.driver.spark.lend.Fetch;
 import org.waggle.driver.spark.lend.Loan;
 import org.waggle.executor.engine.DeviceValues;
-import org.waggle.executor.optimizer.GradientValues;
-import org.waggle.executor.optimizer.ShardLoops;
+import org.waggle.executor.engine.optimizer.GradientValues;
+import org.waggle.executor.engine.optimizer.ShardLoops;
 
 /**
  * A lane's part of a shard, which has stayed on the lane's executor.

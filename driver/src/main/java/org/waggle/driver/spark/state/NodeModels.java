@@ -2,8 +2,8 @@ package org.waggle.driver.spark.state;
 
 import java.io.Serializable;
 import java.util.List;
-import org.waggle.executor.policy.InitialWeights;
-import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.model.policy.InitialWeights;
+import org.waggle.executor.model.policy.ModelSpec;
 
 /**
  * The models of all nodes without their weights, for broadcasting.

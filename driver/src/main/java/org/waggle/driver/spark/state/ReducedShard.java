@@ -6,8 +6,8 @@ import java.util.Comparator;
 import java.util.List;
 import org.waggle.common.data.WeightedSums;
 import org.waggle.executor.engine.DeviceValues;
-import org.waggle.executor.optimizer.GradientValues;
-import org.waggle.executor.optimizer.ShardLoops;
+import org.waggle.executor.engine.optimizer.GradientValues;
+import org.waggle.executor.engine.optimizer.ShardLoops;
 
 /**
  * One shard of the gradient, summed over all lanes (data-parallel workers). The lanes' contributions are added in lane

@@ -3,7 +3,7 @@ package org.waggle.driver.spark.state;
 import java.util.Locale;
 import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.StateReplicas;
-import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.model.policy.ModelSpec;
 
 /**
  * The number of replicas that the next version of the optimizer state gets. With {@code auto}, it is two until

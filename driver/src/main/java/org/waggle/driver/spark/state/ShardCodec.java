@@ -14,8 +14,8 @@ import java.util.Optional;
 import org.waggle.common.data.Precision;
 import org.waggle.common.data.WeightedSums;
 import org.waggle.common.recipe.GradientTransport;
-import org.waggle.executor.optimizer.GradientValues;
-import org.waggle.executor.optimizer.OptimizerShard;
+import org.waggle.executor.engine.optimizer.GradientValues;
+import org.waggle.executor.engine.optimizer.OptimizerShard;
 
 /**
  * The binary encodings of shards in Spark's shuffles and cached blocks. Both Kryo and Java serialization stream these

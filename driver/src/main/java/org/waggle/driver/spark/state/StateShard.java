@@ -3,8 +3,8 @@ package org.waggle.driver.spark.state;
 import java.io.Serializable;
 import java.util.List;
 import org.waggle.common.data.Precision;
-import org.waggle.executor.optimizer.OptimizerShard;
-import org.waggle.executor.optimizer.TrainedShard;
+import org.waggle.executor.engine.optimizer.OptimizerShard;
+import org.waggle.executor.engine.optimizer.TrainedShard;
 
 /**
  * One shard of the training state: float32 master weights and their optimizer moments. Immutable, unless a caller takes

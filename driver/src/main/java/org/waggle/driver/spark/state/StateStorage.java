@@ -8,10 +8,10 @@ import org.waggle.common.data.Precision;
 import org.waggle.executor.engine.DeviceShard;
 import org.waggle.executor.engine.DeviceValues;
 import org.waggle.executor.engine.GradientAccumulator;
-import org.waggle.executor.optimizer.AdamW;
-import org.waggle.executor.optimizer.GradientValues;
-import org.waggle.executor.optimizer.OptimizerShard;
-import org.waggle.executor.optimizer.TrainedShard;
+import org.waggle.executor.engine.optimizer.AdamW;
+import org.waggle.executor.engine.optimizer.GradientValues;
+import org.waggle.executor.engine.optimizer.OptimizerShard;
+import org.waggle.executor.engine.optimizer.TrainedShard;
 
 /** A strategy for storing the training state between updates. */
 public sealed interface StateStorage extends Serializable {

@@ -10,7 +10,7 @@ import org.waggle.common.weights.FloatBytes;
 import org.waggle.common.weights.SafetensorsFile;
 import org.waggle.common.weights.SafetensorsWriter;
 import org.waggle.common.weights.TensorSpec;
-import org.waggle.executor.optimizer.OptimizerShard;
+import org.waggle.executor.engine.optimizer.OptimizerShard;
 
 /**
  * The AdamW moments in a checkpoint: one file per shard, with PyTorch's tensor names. A file's {@code step} entry is

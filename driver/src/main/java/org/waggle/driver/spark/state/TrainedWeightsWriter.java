@@ -10,9 +10,9 @@ import org.waggle.common.weights.TensorSpec;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.common.weights.WeightFilesWriter;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.storage.FrozenTensors;
 import org.waggle.executor.model.storage.StoredWeights;
-import org.waggle.executor.policy.ModelSpec;
 
 /** Writes one part of a model's trainable weights, in the format that {@link StoredWeights#of} reads. */
 public final class TrainedWeightsWriter implements Closeable {

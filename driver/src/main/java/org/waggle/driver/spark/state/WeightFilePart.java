@@ -9,8 +9,8 @@ import org.waggle.common.weights.Dtype;
 import org.waggle.common.weights.TensorSpec;
 import org.waggle.common.weights.WeightFilesWriter;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.storage.StoredWeights;
-import org.waggle.executor.policy.ModelSpec;
 
 /**
  * The range of a model's flat vector that goes into one weight file. A model's last part also has its critic.

@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 import org.waggle.common.data.Precision;
 import org.waggle.executor.engine.DeviceValues;
 import org.waggle.executor.engine.WeightSource;
-import org.waggle.executor.optimizer.ShardLoops;
+import org.waggle.executor.engine.optimizer.ShardLoops;
 
 /** One shard of a node's flat weight vector, in compute precision. */
 public sealed interface WeightShard extends Serializable {

@@ -20,7 +20,7 @@ import org.waggle.driver.spark.StageProfiles;
 import org.waggle.driver.spark.TaskGpus;
 import org.waggle.driver.spark.TaskResources;
 import org.waggle.driver.spark.Transfers;
-import org.waggle.executor.inference.ComponentModels;
+import org.waggle.executor.rollout.inference.ComponentModels;
 import scala.Tuple2;
 
 /**

@@ -16,14 +16,14 @@ import org.waggle.driver.train.plan.Schedule;
 import org.waggle.driver.train.plan.Step;
 import org.waggle.driver.train.script.ScriptChannel;
 import org.waggle.driver.train.script.ScriptScoring;
-import org.waggle.executor.environment.PythonEnvironment;
-import org.waggle.executor.python.PythonCode;
-import org.waggle.executor.python.PythonComponent;
-import org.waggle.executor.python.PythonExecutable;
-import org.waggle.executor.python.WorkerProgram;
-import org.waggle.executor.python.WorkerRuns;
-import org.waggle.executor.reward.external.FunctionReward;
-import org.waggle.executor.reward.external.TrainerState;
+import org.waggle.executor.call.python.PythonCode;
+import org.waggle.executor.call.python.PythonComponent;
+import org.waggle.executor.call.python.PythonExecutable;
+import org.waggle.executor.call.python.WorkerProgram;
+import org.waggle.executor.call.python.WorkerRuns;
+import org.waggle.executor.score.environment.PythonEnvironment;
+import org.waggle.executor.score.reward.external.FunctionReward;
+import org.waggle.executor.score.reward.external.TrainerState;
 
 /** Broadcasts a run's Python code, and binds its rewards and environment to that code and to the current step. */
 public final class RunCode implements AutoCloseable {

@@ -32,14 +32,14 @@ import org.waggle.driver.spark.state.Replication;
 import org.waggle.driver.spark.state.ShardLayout;
 import org.waggle.driver.spark.state.StateStorage;
 import org.waggle.driver.spark.state.StateVersion;
+import org.waggle.executor.call.guard.Guarded;
 import org.waggle.executor.engine.ActivationReuse;
-import org.waggle.executor.episode.Episodes;
-import org.waggle.executor.guard.Guarded;
-import org.waggle.executor.inference.EpisodeRunner;
-import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.rollout.GroupSampler;
 import org.waggle.executor.rollout.SingleTurns;
-import org.waggle.executor.vllm.Fleet;
+import org.waggle.executor.rollout.episode.Episodes;
+import org.waggle.executor.rollout.inference.EpisodeRunner;
+import org.waggle.executor.rollout.vllm.Fleet;
 
 /**
  * The context shared by all stages of a run.

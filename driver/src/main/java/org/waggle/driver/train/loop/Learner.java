@@ -31,14 +31,14 @@ import org.waggle.driver.train.stage.GradientStage.NodeWork;
 import org.waggle.driver.train.stage.ShardUpdate;
 import org.waggle.driver.train.stage.UpdateStage;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
-import org.waggle.executor.gradient.GradientWorker;
-import org.waggle.executor.gradient.GradientWorker.Ratios;
-import org.waggle.executor.gradient.SamplerMismatch;
+import org.waggle.executor.engine.optimizer.FlatRange;
+import org.waggle.executor.engine.optimizer.LearningRate;
+import org.waggle.executor.learn.gradient.GradientWorker;
+import org.waggle.executor.learn.gradient.GradientWorker.Ratios;
+import org.waggle.executor.learn.gradient.SamplerMismatch;
 import org.waggle.executor.model.lora.FrozenParameters;
 import org.waggle.executor.model.lora.PromptTuning;
-import org.waggle.executor.optimizer.FlatRange;
-import org.waggle.executor.optimizer.LearningRate;
-import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.model.policy.ModelSpec;
 
 /** One update: gradient → shuffle by shard → global norm → AdamW. */
 public final class Learner {

@@ -9,7 +9,7 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.executor.engine.Dropout;
 import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.model.Model;
-import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.model.policy.ModelSpec;
 
 /**
  * Decides where the adapter of a node's model has dropout: in the gradient passes of a text model's supervised phases.

@@ -5,7 +5,7 @@ import java.util.List;
 import org.waggle.common.message.Term;
 import org.waggle.common.recipe.Conflict;
 import org.waggle.common.recipe.Recipe;
-import org.waggle.executor.sampler.PlainSampler;
+import org.waggle.executor.rollout.sampler.PlainSampler;
 
 /** Finds the settings of an RL phase that do not work with the recipe's environment. */
 record EnvironmentLimits(Reinforcement phase, Recipe recipe) {

@@ -10,7 +10,7 @@ import org.waggle.common.data.TrainingSequence;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.driver.dataset.schema.Quote;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /**
  * One sequence of a training example, as the model sees it.

@@ -16,9 +16,9 @@ import org.waggle.common.recipe.NodeRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Task;
 import org.waggle.driver.dataset.Datasets;
-import org.waggle.executor.guard.Guarded;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.call.guard.Guarded;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.prompt.Prompts;
 import org.waggle.executor.rollout.ContextLengthCheck;
 

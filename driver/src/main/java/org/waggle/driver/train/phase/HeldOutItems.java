@@ -16,15 +16,15 @@ import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Task;
 import org.waggle.driver.dataset.snapshot.SnapshotTask;
 import org.waggle.driver.train.stage.heldout.ValidationStage;
-import org.waggle.executor.gradient.ItemMaker;
-import org.waggle.executor.guard.Guarded;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.call.guard.Guarded;
+import org.waggle.executor.learn.gradient.ItemMaker;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.prompt.Prompts;
-import org.waggle.executor.task.DerivedTask;
-import org.waggle.executor.task.HeldOutView;
-import org.waggle.executor.task.Labels;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.DerivedTask;
+import org.waggle.executor.prompt.task.HeldOutView;
+import org.waggle.executor.prompt.task.Labels;
+import org.waggle.executor.prompt.task.RowTask;
 
 /**
  * Converts held-out problems to the items on which a phase's validation loss is computed. Skips rows that the phase

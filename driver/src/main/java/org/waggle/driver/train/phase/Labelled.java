@@ -23,18 +23,18 @@ import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.Task;
 import org.waggle.driver.dataset.snapshot.SnapshotTask;
-import org.waggle.executor.gradient.ItemMaker;
-import org.waggle.executor.gradient.LabelWorker;
-import org.waggle.executor.gradient.RatingWorker;
-import org.waggle.executor.gradient.ReasoningSteps;
-import org.waggle.executor.gradient.UnpairedWorker;
-import org.waggle.executor.guard.Guarded;
-import org.waggle.executor.objective.UnpairedObjective;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.task.DerivedTask;
-import org.waggle.executor.task.HeldOutView;
-import org.waggle.executor.task.RowTask;
-import org.waggle.executor.tokenizer.ReservedExtra;
+import org.waggle.executor.call.guard.Guarded;
+import org.waggle.executor.learn.gradient.ItemMaker;
+import org.waggle.executor.learn.gradient.LabelWorker;
+import org.waggle.executor.learn.gradient.RatingWorker;
+import org.waggle.executor.learn.gradient.ReasoningSteps;
+import org.waggle.executor.learn.gradient.UnpairedWorker;
+import org.waggle.executor.learn.objective.UnpairedObjective;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.prompt.task.DerivedTask;
+import org.waggle.executor.prompt.task.HeldOutView;
+import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.text.tokenizer.ReservedExtra;
 
 @Doc("Trains on completions with labels or ratings: an outcome or process reward model or, with KTO, the policy.")
 public record Labelled(

@@ -14,12 +14,12 @@ import org.waggle.common.recipe.RolloutsRecipe;
 import org.waggle.common.spi.Sampler;
 import org.waggle.common.spi.Task;
 import org.waggle.common.warning.Warning;
-import org.waggle.executor.gradient.ItemMaker;
-import org.waggle.executor.gradient.MediaDemonstrationWorker;
-import org.waggle.executor.guard.Guarded;
-import org.waggle.executor.policy.MediaShape;
-import org.waggle.executor.task.DerivedTask;
-import org.waggle.executor.task.Query;
+import org.waggle.executor.call.guard.Guarded;
+import org.waggle.executor.learn.gradient.ItemMaker;
+import org.waggle.executor.learn.gradient.MediaDemonstrationWorker;
+import org.waggle.executor.model.policy.MediaShape;
+import org.waggle.executor.prompt.task.DerivedTask;
+import org.waggle.executor.prompt.task.Query;
 
 /**
  * The run rules for a media model, which trains by SFT or on its own local rollouts, without a critic. Its examples

@@ -17,10 +17,10 @@ import org.waggle.common.recipe.ReferenceRecipe;
 import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.Task;
-import org.waggle.executor.gradient.ItemMaker;
-import org.waggle.executor.gradient.PreferenceWorker;
-import org.waggle.executor.guard.Guarded;
-import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.call.guard.Guarded;
+import org.waggle.executor.learn.gradient.ItemMaker;
+import org.waggle.executor.learn.gradient.PreferenceWorker;
+import org.waggle.executor.model.policy.ModelSpec;
 
 @Doc("Preference training on pairs of chosen and rejected completions.")
 public record Pairs(

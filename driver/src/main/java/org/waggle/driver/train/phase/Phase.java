@@ -18,9 +18,9 @@ import org.waggle.driver.train.context.RunContext;
 import org.waggle.driver.train.plan.ExperienceSource;
 import org.waggle.driver.train.rollout.Exchange;
 import org.waggle.driver.train.stage.SampleStore;
-import org.waggle.executor.guard.Guarded;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.call.guard.Guarded;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.TokenizerCache;
 
 /** A runnable training phase: its recipe settings, and how it builds batches from the policies and the task. */
 public interface Phase extends PhaseRecipe {

@@ -29,21 +29,21 @@ import org.waggle.driver.dataset.schema.Quote;
 import org.waggle.driver.dataset.snapshot.SnapshotTask;
 import org.waggle.driver.spark.OnExecutor;
 import org.waggle.driver.train.context.RunContext;
-import org.waggle.executor.episode.ExpertTask;
-import org.waggle.executor.episode.Openings;
-import org.waggle.executor.guard.Guarded;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.call.guard.Guarded;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.prompt.EpisodeFormat;
 import org.waggle.executor.prompt.PromptInspection;
 import org.waggle.executor.prompt.Prompts;
-import org.waggle.executor.reward.math.MathAnswer;
-import org.waggle.executor.reward.math.MathText;
+import org.waggle.executor.prompt.task.DerivedTask;
+import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.rollout.episode.ExpertTask;
+import org.waggle.executor.rollout.episode.Openings;
 import org.waggle.executor.score.OwnRowsOnly;
-import org.waggle.executor.task.DerivedTask;
-import org.waggle.executor.task.RowTask;
-import org.waggle.executor.tokenizer.LengthLimit;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.score.reward.math.MathAnswer;
+import org.waggle.executor.score.reward.math.MathText;
+import org.waggle.executor.text.tokenizer.LengthLimit;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /**
  * The training examples of a phase, tokenized by the code that training uses.

@@ -27,10 +27,10 @@ import org.waggle.driver.train.replay.RecordedSamples;
 import org.waggle.driver.train.replay.RecordedTask;
 import org.waggle.driver.train.store.RolloutTable;
 import org.waggle.driver.train.store.RunImages;
-import org.waggle.executor.task.DerivedTask;
-import org.waggle.executor.task.Query;
-import org.waggle.executor.task.RowTask;
-import org.waggle.executor.task.Table;
+import org.waggle.executor.prompt.task.DerivedTask;
+import org.waggle.executor.prompt.task.Query;
+import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.prompt.task.Table;
 
 /**
  * Opens phase-specific tasks. Their rows are snapshotted into the run folder by the time the phase starts, so that a

@@ -51,15 +51,15 @@ import org.waggle.driver.train.rollout.RolloutPhase;
 import org.waggle.driver.train.rollout.Rollouts;
 import org.waggle.driver.train.rollout.ServedRollouts;
 import org.waggle.driver.train.stage.SampleStore;
-import org.waggle.executor.advantage.NormalizeThenSum;
-import org.waggle.executor.composer.NoReward;
-import org.waggle.executor.guard.Guarded;
-import org.waggle.executor.objective.UnpairedObjective;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.call.guard.Guarded;
+import org.waggle.executor.learn.advantage.NormalizeThenSum;
+import org.waggle.executor.learn.objective.UnpairedObjective;
+import org.waggle.executor.learn.selector.None;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.TokenizerCache;
+import org.waggle.executor.prompt.task.Query;
 import org.waggle.executor.rollout.ContextLengthCheck;
-import org.waggle.executor.selector.None;
-import org.waggle.executor.task.Query;
+import org.waggle.executor.score.composer.NoReward;
 
 @Doc("Reinforcement learning: generates completions, scores them, estimates advantages and updates the" + " policy.")
 public record Reinforcement(

@@ -12,9 +12,9 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Sampler;
 import org.waggle.common.spi.Task;
 import org.waggle.common.warning.Warning;
-import org.waggle.executor.gradient.ItemMaker;
-import org.waggle.executor.guard.Guarded;
-import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.call.guard.Guarded;
+import org.waggle.executor.learn.gradient.ItemMaker;
+import org.waggle.executor.model.policy.ModelSpec;
 
 /** What a run can do with a text or a media model, and how it builds and shows that model's examples. */
 public sealed interface RunRules permits TextRunRules, MediaRunRules {

@@ -18,10 +18,10 @@ import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.Task;
 import org.waggle.driver.train.context.RunContext;
-import org.waggle.executor.episode.ExpertTask;
-import org.waggle.executor.gradient.ItemMaker;
-import org.waggle.executor.guard.Guarded;
-import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.call.guard.Guarded;
+import org.waggle.executor.learn.gradient.ItemMaker;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.rollout.episode.ExpertTask;
 
 @Doc("Supervised fine-tuning (SFT) on the task's completions.")
 public record Supervised(

@@ -13,10 +13,10 @@ import org.waggle.driver.train.context.RunContext;
 import org.waggle.driver.train.plan.ExperienceSource;
 import org.waggle.driver.train.rollout.Exchange;
 import org.waggle.driver.train.stage.SampleStore;
-import org.waggle.executor.gradient.ItemMaker;
-import org.waggle.executor.guard.Guarded;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.call.guard.Guarded;
+import org.waggle.executor.learn.gradient.ItemMaker;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.TokenizerCache;
 
 /** An offline phase: each step is one update on a batch of the task's own completions. */
 public interface TextPhase extends Phase {

@@ -13,11 +13,11 @@ import org.waggle.common.spi.Sampler;
 import org.waggle.common.spi.Task;
 import org.waggle.common.warning.Warning;
 import org.waggle.common.warning.WarningKind;
+import org.waggle.executor.call.guard.Guarded;
 import org.waggle.executor.engine.TextShape;
-import org.waggle.executor.gradient.DemonstrationWorker;
-import org.waggle.executor.gradient.ItemMaker;
-import org.waggle.executor.guard.Guarded;
-import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.learn.gradient.DemonstrationWorker;
+import org.waggle.executor.learn.gradient.ItemMaker;
+import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.prompt.PromptInspection;
 
 /** The run rules for a text model, which supports every phase type and whose examples are shown token by token. */

@@ -27,9 +27,9 @@ import org.waggle.driver.train.plan.Step;
 import org.waggle.driver.train.plan.TrainingPlan;
 import org.waggle.driver.train.rollout.StepMetrics;
 import org.waggle.driver.train.stage.Batches;
-import org.waggle.executor.gradient.ItemMaker;
-import org.waggle.executor.guard.Guarded;
-import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.call.guard.Guarded;
+import org.waggle.executor.learn.gradient.ItemMaker;
+import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.prompt.Prompts;
 
 /**

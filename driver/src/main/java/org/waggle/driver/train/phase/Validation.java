@@ -26,10 +26,10 @@ import org.waggle.driver.train.stage.heldout.DivergenceStage;
 import org.waggle.driver.train.stage.heldout.Measurement;
 import org.waggle.driver.train.stage.heldout.SetMeasurements;
 import org.waggle.driver.train.stage.heldout.ValidationStage;
-import org.waggle.executor.guard.Guarded;
-import org.waggle.executor.task.DerivedTask;
-import org.waggle.executor.task.HeldOutSets;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.call.guard.Guarded;
+import org.waggle.executor.prompt.task.DerivedTask;
+import org.waggle.executor.prompt.task.HeldOutSets;
+import org.waggle.executor.prompt.task.RowTask;
 
 /**
  * The validation loss of one phase: its objective on the held-out split of the task that it trains on.

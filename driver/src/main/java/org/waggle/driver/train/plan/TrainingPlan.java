@@ -17,7 +17,7 @@ import org.waggle.common.data.SampleSummary;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
 import org.waggle.driver.train.plan.LaneAssignment.GroupCost;
-import org.waggle.executor.policy.Modality.TokenCost;
+import org.waggle.executor.model.policy.Modality.TokenCost;
 
 /**
  * Assigns each selected item to updates and lanes, and holds the totals that normalize each update's loss. The driver

@@ -25,8 +25,8 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.files.CountedParquet;
 import org.waggle.driver.train.store.RolloutTable;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.TokenizerCache;
 
 /**
  * Recorded completions for a phase to replay, with their original tokens, log-probabilities and rewards. They are

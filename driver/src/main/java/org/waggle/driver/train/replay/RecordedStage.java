@@ -20,7 +20,7 @@ import org.waggle.driver.train.context.RunContext;
 import org.waggle.driver.train.plan.GroupAssignment;
 import org.waggle.driver.train.stage.ScoreStage;
 import org.waggle.driver.train.stage.ScoreStage.Scored;
-import org.waggle.executor.task.Epochs;
+import org.waggle.executor.prompt.task.Epochs;
 import scala.Tuple2;
 
 /** Loads a step's groups from recorded completions, replacing the rollout and scoring stages. */

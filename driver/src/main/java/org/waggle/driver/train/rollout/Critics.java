@@ -14,10 +14,10 @@ import org.waggle.common.spi.AdvantageEstimator;
 import org.waggle.common.spi.Batch;
 import org.waggle.driver.train.plan.Step;
 import org.waggle.driver.train.stage.ScoreStage.Scored;
-import org.waggle.executor.advantage.CriticEstimator;
-import org.waggle.executor.advantage.MappableBatch;
-import org.waggle.executor.gradient.CriticValues;
-import org.waggle.executor.gradient.TokenCounter;
+import org.waggle.executor.learn.advantage.CriticEstimator;
+import org.waggle.executor.learn.advantage.MappableBatch;
+import org.waggle.executor.learn.gradient.CriticValues;
+import org.waggle.executor.learn.gradient.TokenCounter;
 
 /**
  * Initialises and measures the critics of a phase, one per node.

@@ -17,7 +17,7 @@ import org.waggle.driver.train.plan.GroupAssignment;
 import org.waggle.driver.train.plan.Step;
 import org.waggle.driver.train.stage.ScoreStage;
 import org.waggle.driver.train.stage.ScoreStage.Scored;
-import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.rollout.DatasetCompletions;
 import org.waggle.executor.score.ScoreWorker;
 

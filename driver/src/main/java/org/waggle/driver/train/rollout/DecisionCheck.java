@@ -13,7 +13,7 @@ import org.waggle.common.data.GroupSummary;
 import org.waggle.common.data.Pick;
 import org.waggle.common.data.SampleSummary;
 import org.waggle.common.spi.Allocator.Allotment;
-import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.call.guard.Guarded;
 
 /** Validates the output of allocators and selectors, so that errors name the component at fault. */
 final class DecisionCheck {

@@ -11,7 +11,7 @@ import org.waggle.driver.observe.metrics.MetricsLine;
 import org.waggle.driver.spark.state.Policies;
 import org.waggle.driver.train.context.RunContext;
 import org.waggle.driver.train.stage.ScoreStage.Scored;
-import org.waggle.executor.gradient.BehaviourPolicy;
+import org.waggle.executor.learn.gradient.BehaviourPolicy;
 import org.waggle.executor.score.ScoreWorker;
 
 /** Shares rollouts between the nodes of a run, so that they can train on groups that others sampled. */

@@ -11,10 +11,10 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.train.context.RunContext;
 import org.waggle.driver.train.stage.RolloutStage;
-import org.waggle.executor.gradient.InitialValues;
-import org.waggle.executor.policy.OpenPolicy;
-import org.waggle.executor.reward.model.ModelReward;
-import org.waggle.executor.reward.model.PrefixScores;
+import org.waggle.executor.learn.gradient.InitialValues;
+import org.waggle.executor.model.policy.OpenPolicy;
+import org.waggle.executor.score.reward.model.ModelReward;
+import org.waggle.executor.score.reward.model.PrefixScores;
 
 /**
  * Initializes a critic from a reward model, by adding the reward model's prefix scores to the value predictions for

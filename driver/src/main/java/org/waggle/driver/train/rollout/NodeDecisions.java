@@ -25,8 +25,8 @@ import org.waggle.common.spi.StepComponent;
 import org.waggle.common.spi.StepContext;
 import org.waggle.driver.train.plan.ComponentStates;
 import org.waggle.driver.train.plan.Step;
-import org.waggle.executor.advantage.NormalizeThenSum;
-import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.call.guard.Guarded;
+import org.waggle.executor.learn.advantage.NormalizeThenSum;
 import org.waggle.executor.rollout.RolloutRequest;
 
 /**

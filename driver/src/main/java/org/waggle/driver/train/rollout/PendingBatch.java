@@ -8,7 +8,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.driver.train.context.RunContext;
 import org.waggle.driver.train.plan.Lookahead;
 import org.waggle.driver.train.stage.ScoreStage.Scored;
-import org.waggle.executor.guard.Background;
+import org.waggle.executor.call.guard.Background;
 
 /** A batch whose Spark jobs are submitted from a second driver thread, so that they run beside the training loop's. */
 final class PendingBatch implements Lookahead {

@@ -24,8 +24,8 @@ import org.waggle.driver.train.stage.LearnStage;
 import org.waggle.driver.train.stage.SampleStore;
 import org.waggle.driver.train.stage.ScoreStage.Scored;
 import org.waggle.driver.train.stage.SelectStage;
-import org.waggle.executor.gradient.ItemWorker;
-import org.waggle.executor.gradient.ReferenceLogRatios;
+import org.waggle.executor.learn.gradient.ItemWorker;
+import org.waggle.executor.learn.gradient.ReferenceLogRatios;
 import org.waggle.executor.score.ChannelWorker;
 import org.waggle.executor.score.ScoreWorker;
 

@@ -13,7 +13,7 @@ import org.waggle.common.failure.ShortList;
 import org.waggle.common.warning.Warning;
 import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.dataset.schema.Quote;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /** Finds special tokens that a policy means to write, and that decoding hides from the rewards. */
 final class RemovedTokens {

@@ -23,8 +23,8 @@ import org.waggle.driver.train.context.RunContext;
 import org.waggle.driver.train.plan.Experience;
 import org.waggle.driver.train.plan.Step;
 import org.waggle.driver.train.stage.ScoreStage.Scored;
-import org.waggle.executor.policy.TokenizerCache;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.model.policy.TokenizerCache;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /** Looks at the scored completions of a phase's first step, in one pass over the cached groups. */
 public final class Review {

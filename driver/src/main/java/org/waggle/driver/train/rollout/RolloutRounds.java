@@ -20,14 +20,14 @@ import org.waggle.driver.train.plan.Step;
 import org.waggle.driver.train.stage.RolloutStage;
 import org.waggle.driver.train.stage.ScoreStage;
 import org.waggle.driver.train.stage.ScoreStage.Scored;
-import org.waggle.executor.environment.PythonEnvironment;
-import org.waggle.executor.gradient.CriticValues;
-import org.waggle.executor.gradient.GradientNorms;
-import org.waggle.executor.gradient.TrainerScores;
-import org.waggle.executor.policy.SlotPlanner;
+import org.waggle.executor.learn.gradient.CriticValues;
+import org.waggle.executor.learn.gradient.GradientNorms;
+import org.waggle.executor.learn.gradient.TrainerScores;
+import org.waggle.executor.model.policy.SlotPlanner;
 import org.waggle.executor.rollout.RolloutRequest;
 import org.waggle.executor.rollout.RolloutWorker;
 import org.waggle.executor.score.ScoreWorker;
+import org.waggle.executor.score.environment.PythonEnvironment;
 
 /** The sampling rounds of a step. The allocator sees the scores of each round before it requests the next. */
 final class RolloutRounds {

@@ -14,10 +14,10 @@ import org.waggle.driver.train.stage.RolloutStage;
 import org.waggle.driver.train.stage.ScoreStage.Scored;
 import org.waggle.executor.rollout.RolloutRequest;
 import org.waggle.executor.rollout.RolloutWorker;
+import org.waggle.executor.rollout.vllm.Deployment;
+import org.waggle.executor.rollout.vllm.Fleet;
+import org.waggle.executor.rollout.vllm.Publication;
 import org.waggle.executor.score.ScoreWorker;
-import org.waggle.executor.vllm.Deployment;
-import org.waggle.executor.vllm.Fleet;
-import org.waggle.executor.vllm.Publication;
 
 /**
  * Completions from inference servers. With staleness 1, step t + 1 samples from the policy that step t began with,

@@ -4,7 +4,7 @@ import java.util.concurrent.FutureTask;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.failure.RunException;
-import org.waggle.executor.guard.Background;
+import org.waggle.executor.call.guard.Background;
 
 /** The policy's weights after the latest step. They are written only if the script asks for them. */
 public final class CurrentWeights {

@@ -12,10 +12,10 @@ import java.util.function.Supplier;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Reward;
-import org.waggle.executor.python.WorkerMessages;
-import org.waggle.executor.reward.external.FunctionReward;
-import org.waggle.executor.reward.external.TrlCall;
-import org.waggle.executor.reward.external.TrlReward;
+import org.waggle.executor.call.python.WorkerMessages;
+import org.waggle.executor.score.reward.external.FunctionReward;
+import org.waggle.executor.score.reward.external.TrlCall;
+import org.waggle.executor.score.reward.external.TrlReward;
 
 /**
  * Lets a run call the reward functions of the script that started it. The script fetches each call with {@link #next}

@@ -14,11 +14,11 @@ import org.waggle.common.recipe.ExchangeRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
-import org.waggle.executor.python.PythonCode;
-import org.waggle.executor.reward.external.PlannedCall;
-import org.waggle.executor.reward.external.PythonFunction;
-import org.waggle.executor.reward.external.TrlCall;
-import org.waggle.executor.reward.external.TrlReward;
+import org.waggle.executor.call.python.PythonCode;
+import org.waggle.executor.score.reward.external.PlannedCall;
+import org.waggle.executor.score.reward.external.PythonFunction;
+import org.waggle.executor.score.reward.external.TrlCall;
+import org.waggle.executor.score.reward.external.TrlReward;
 
 /** Checks, before training, the reward functions that a recipe places in the script. */
 public record ScriptFunctions(ScriptChannel script) {

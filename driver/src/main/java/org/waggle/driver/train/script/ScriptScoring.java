@@ -22,11 +22,11 @@ import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
 import org.waggle.common.storage.Json;
 import org.waggle.driver.spark.Transfers;
-import org.waggle.executor.reward.external.ScriptScores;
-import org.waggle.executor.reward.external.TrlCall;
-import org.waggle.executor.reward.external.TrlReward;
 import org.waggle.executor.score.ChannelWorker;
 import org.waggle.executor.score.ScoreWorker;
+import org.waggle.executor.score.reward.external.ScriptScores;
+import org.waggle.executor.score.reward.external.TrlCall;
+import org.waggle.executor.score.reward.external.TrlReward;
 
 /**
  * Has the script score a batch before the executors do. One job collects the functions' arguments on the driver, and

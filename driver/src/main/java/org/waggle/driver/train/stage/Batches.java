@@ -9,7 +9,7 @@ import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.waggle.common.arrow.ArrowBatch;
 import org.waggle.common.data.Group;
-import org.waggle.executor.image.ProblemImages;
+import org.waggle.executor.prompt.image.ProblemImages;
 import scala.Tuple2;
 
 /** Groups a task's rows into Arrow batches by destination partition (bucket). */

@@ -20,10 +20,10 @@ import org.waggle.driver.spark.state.StoredMoments;
 import org.waggle.driver.spark.state.WeightShard;
 import org.waggle.driver.train.context.RunContext;
 import org.waggle.executor.model.ModelFolder;
+import org.waggle.executor.model.policy.InitialWeights;
+import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.storage.BaseFingerprint;
 import org.waggle.executor.model.storage.StoredWeights;
-import org.waggle.executor.policy.InitialWeights;
-import org.waggle.executor.policy.ModelSpec;
 
 /**
  * Writes and reads checkpoints on the executors. One task per file streams the float32 master weights to

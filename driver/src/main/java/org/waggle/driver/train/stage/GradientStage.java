@@ -28,8 +28,8 @@ import org.waggle.driver.spark.state.StateVersion;
 import org.waggle.driver.train.context.RunContext;
 import org.waggle.driver.train.plan.Experience;
 import org.waggle.executor.engine.Dropout;
-import org.waggle.executor.gradient.GradientWorker;
-import org.waggle.executor.optimizer.FlatRange;
+import org.waggle.executor.engine.optimizer.FlatRange;
+import org.waggle.executor.learn.gradient.GradientWorker;
 import scala.Tuple2;
 
 /**

@@ -28,8 +28,8 @@ import org.waggle.driver.spark.state.ShardLayout;
 import org.waggle.driver.spark.state.StateStorage;
 import org.waggle.driver.spark.state.WeightShard;
 import org.waggle.executor.engine.GradientAccumulator;
-import org.waggle.executor.optimizer.GradientValues;
-import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.engine.optimizer.GradientValues;
+import org.waggle.executor.model.policy.OpenPolicy;
 import scala.Tuple2;
 
 /**

@@ -11,7 +11,7 @@ import org.waggle.driver.spark.state.StateShard;
 import org.waggle.driver.spark.state.StateVersion;
 import org.waggle.driver.spark.state.WeightShard;
 import org.waggle.driver.train.context.RunContext;
-import org.waggle.executor.policy.InitialWeights;
+import org.waggle.executor.model.policy.InitialWeights;
 
 /** Creates the initial training state of a run or phase, each shard on the executor that will store it. */
 public record InitialStage(RunContext context, UpdateStage updateStage) {

@@ -10,8 +10,8 @@ import org.waggle.driver.spark.state.NodeModels;
 import org.waggle.driver.spark.state.Policies;
 import org.waggle.driver.spark.state.WeightShard;
 import org.waggle.driver.train.context.RunContext;
-import org.waggle.executor.inference.ReferenceModel;
-import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.model.policy.OpenPolicy;
+import org.waggle.executor.rollout.inference.ReferenceModel;
 
 /** Opens, inside a lane, the reference policy that an objective compares with. */
 public interface LaneReference extends Serializable {

@@ -21,8 +21,8 @@ import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.train.context.RunContext;
 import org.waggle.driver.train.plan.ComponentStates;
 import org.waggle.driver.train.plan.Step;
-import org.waggle.executor.guard.Guarded;
-import org.waggle.executor.policy.PolicyCache;
+import org.waggle.executor.call.guard.Guarded;
+import org.waggle.executor.model.policy.PolicyCache;
 
 /**
  * Gives one step's {@link LearnedReward}s their broadcast states, and computes their next states from the step's

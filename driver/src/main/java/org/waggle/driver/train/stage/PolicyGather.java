@@ -13,14 +13,14 @@ import org.waggle.driver.spark.state.WeightShard;
 import org.waggle.driver.train.context.RunContext;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.WeightSource;
+import org.waggle.executor.model.policy.ImageTower;
+import org.waggle.executor.model.policy.InitialWeights;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.OpenPolicy;
+import org.waggle.executor.model.policy.PolicyCache;
+import org.waggle.executor.model.policy.PolicyKey;
 import org.waggle.executor.model.storage.BaseFingerprint;
 import org.waggle.executor.model.storage.FrozenWeights;
-import org.waggle.executor.policy.ImageTower;
-import org.waggle.executor.policy.InitialWeights;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.OpenPolicy;
-import org.waggle.executor.policy.PolicyCache;
-import org.waggle.executor.policy.PolicyKey;
 
 /**
  * Loads a policy inside a task from all-gathered shards, once per JVM and version. Further GPUs copy it from the first.

@@ -23,12 +23,12 @@ import org.waggle.driver.spark.state.WeightShard;
 import org.waggle.driver.train.context.RunContext;
 import org.waggle.executor.model.ModelFolder;
 import org.waggle.executor.model.peft.AdapterConfig;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.TokenizerCache;
-import org.waggle.executor.vllm.Fleet;
-import org.waggle.executor.vllm.Publication;
-import org.waggle.executor.vllm.Publications;
-import org.waggle.executor.vllm.VersionProbe;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.TokenizerCache;
+import org.waggle.executor.rollout.vllm.Fleet;
+import org.waggle.executor.rollout.vllm.Publication;
+import org.waggle.executor.rollout.vllm.Publications;
+import org.waggle.executor.rollout.vllm.VersionProbe;
 
 /**
  * Writes a policy version for the inference servers, and scores the probe sequence that the servers are verified with.

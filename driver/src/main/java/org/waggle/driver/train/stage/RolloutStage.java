@@ -30,10 +30,10 @@ import org.waggle.driver.train.context.Placement;
 import org.waggle.driver.train.context.RunContext;
 import org.waggle.driver.train.plan.GroupAssignment;
 import org.waggle.executor.engine.ActivationReuse;
-import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.model.policy.OpenPolicy;
 import org.waggle.executor.rollout.RolloutRequest;
 import org.waggle.executor.rollout.RolloutWorker;
-import org.waggle.executor.vllm.Deployment;
+import org.waggle.executor.rollout.vllm.Deployment;
 import scala.Tuple2;
 
 /**

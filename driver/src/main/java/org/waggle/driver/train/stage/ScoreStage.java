@@ -21,8 +21,8 @@ import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.train.context.Placement;
 import org.waggle.driver.train.context.RunContext;
 import org.waggle.driver.train.plan.GroupAssignment;
-import org.waggle.executor.advantage.MappableBatch;
-import org.waggle.executor.policy.PolicyCache;
+import org.waggle.executor.learn.advantage.MappableBatch;
+import org.waggle.executor.model.policy.PolicyCache;
 import org.waggle.executor.score.ScoreWorker;
 import scala.Tuple2;
 

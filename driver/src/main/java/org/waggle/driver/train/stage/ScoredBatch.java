@@ -17,8 +17,8 @@ import org.waggle.common.data.Pick;
 import org.waggle.common.data.Quantile;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.driver.spark.Transfers;
-import org.waggle.executor.advantage.MappableBatch;
-import org.waggle.executor.gradient.TokenCounter;
+import org.waggle.executor.learn.advantage.MappableBatch;
+import org.waggle.executor.learn.gradient.TokenCounter;
 
 /**
  * One node's scored groups, distributed over the executors. A quantile takes two Spark jobs, each counting values by

@@ -15,7 +15,7 @@ import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.train.context.RunContext;
 import org.waggle.driver.train.plan.TrainingPlan;
 import org.waggle.driver.train.stage.SampleWriter.Advantaged;
-import org.waggle.executor.gradient.ItemWorker;
+import org.waggle.executor.learn.gradient.ItemWorker;
 import scala.Tuple2;
 
 /**

@@ -10,11 +10,11 @@ import org.waggle.driver.spark.state.ReducedShard;
 import org.waggle.driver.spark.state.ShardLayout;
 import org.waggle.driver.spark.state.StateShard;
 import org.waggle.driver.spark.state.StateStorage;
-import org.waggle.executor.optimizer.AdamW;
-import org.waggle.executor.optimizer.FlatRange;
-import org.waggle.executor.optimizer.GradientNorm;
-import org.waggle.executor.optimizer.TrainedShard;
-import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.engine.optimizer.AdamW;
+import org.waggle.executor.engine.optimizer.FlatRange;
+import org.waggle.executor.engine.optimizer.GradientNorm;
+import org.waggle.executor.engine.optimizer.TrainedShard;
+import org.waggle.executor.model.policy.ModelSpec;
 
 /**
  * One AdamW update, applicable to any shard.

@@ -23,7 +23,7 @@ import org.waggle.driver.spark.state.StateStorage;
 import org.waggle.driver.spark.state.StateVersion;
 import org.waggle.driver.spark.state.WeightShard;
 import org.waggle.driver.train.context.RunContext;
-import org.waggle.executor.optimizer.OptimizerShard;
+import org.waggle.executor.engine.optimizer.OptimizerShard;
 
 /**
  * Zips each gradient shard with its state shard and applies AdamW. The old version is released only after the new one

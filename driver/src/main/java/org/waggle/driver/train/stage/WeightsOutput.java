@@ -21,8 +21,8 @@ import org.waggle.driver.spark.state.TrainedWeightsWriter;
 import org.waggle.driver.spark.state.WeightFilePart;
 import org.waggle.driver.spark.state.WeightShard;
 import org.waggle.executor.model.export.FrozenFiles;
+import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.storage.FrozenTensors;
-import org.waggle.executor.policy.ModelSpec;
 
 /**
  * Writes models' weights on the executors, with one task for each file, which reads only that file's shards.

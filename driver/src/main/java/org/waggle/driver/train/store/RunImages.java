@@ -18,9 +18,9 @@ import org.waggle.common.episode.Chats;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.reader.RowColumns;
 import org.waggle.driver.spark.files.DriverFiles;
-import org.waggle.executor.image.ImageFile;
-import org.waggle.executor.image.ImageMessages;
-import org.waggle.executor.image.ProblemImages;
+import org.waggle.executor.prompt.image.ImageFile;
+import org.waggle.executor.prompt.image.ImageMessages;
+import org.waggle.executor.prompt.image.ProblemImages;
 
 /**
  * The images of the prompts that a run has sampled from, each stored once under its {@link ImageFile#name}. The

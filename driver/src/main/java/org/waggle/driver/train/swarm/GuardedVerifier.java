@@ -8,7 +8,7 @@ import org.waggle.common.data.Verdict;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Task;
-import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.call.guard.Guarded;
 
 /**
  * Verifies untrusted peers' problems on the driver, with a timeout. If the task fails on a problem, that problem is

@@ -14,7 +14,7 @@ import org.waggle.driver.train.rollout.NodeDecisions;
 import org.waggle.driver.train.rollout.RolloutPhase;
 import org.waggle.driver.train.stage.ScoreStage.Scored;
 import org.waggle.driver.train.swarm.ExchangeStage.Taken;
-import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.call.guard.Guarded;
 import org.waggle.executor.score.ScoreWorker;
 import org.waggle.executor.swarm.ExchangeWorker;
 import org.waggle.executor.swarm.ExternalScoring;

@@ -21,8 +21,8 @@ import org.waggle.driver.spark.TaskGpus;
 import org.waggle.driver.spark.Versions;
 import org.waggle.executor.engine.runtime.CpuArithmetic;
 import org.waggle.executor.engine.runtime.CpuKernels;
-import org.waggle.executor.natives.CudaDriver.Gpu;
-import org.waggle.executor.selftest.SelfTest;
+import org.waggle.executor.host.natives.CudaDriver.Gpu;
+import org.waggle.executor.model.selftest.SelfTest;
 
 class GpuFindingsTest {
     private final SparkConf local = new SparkConf(false).setMaster("local[2]");

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.driver.cli.Said;
-import org.waggle.executor.reward.judge.ChatServer;
+import org.waggle.executor.score.reward.judge.ChatServer;
 
 @Tag("slow")
 class RankedAnswersTest {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.driver.cli.Said;
-import org.waggle.executor.tokenizer.CharacterTokenizer;
+import org.waggle.executor.text.tokenizer.CharacterTokenizer;
 
 class TokenizeCommandTest {
     private static final String TEMPLATE =

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.data.Precision;
 import org.waggle.driver.recipe.ShippedRecipe;
-import org.waggle.executor.inference.ModelLoader;
+import org.waggle.executor.rollout.inference.ModelLoader;
 import picocli.CommandLine;
 
 class PrecisionOptionTest {

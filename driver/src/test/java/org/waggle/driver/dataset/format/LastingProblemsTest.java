@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.common.data.Problem;
 import org.waggle.driver.dataset.Settings;
 import org.waggle.driver.dataset.schema.BadRow;
-import org.waggle.executor.task.Dataset;
+import org.waggle.executor.prompt.task.Dataset;
 
 /** A question's text, to the letter, decides whether it is held out: rows must go on giving the problems they gave. */
 class LastingProblemsTest {

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.common.data.Problem;
 import org.waggle.driver.dataset.Settings;
 import org.waggle.driver.dataset.schema.BadRow;
-import org.waggle.executor.task.Dataset;
+import org.waggle.executor.prompt.task.Dataset;
 
 class RowProblemTest {
     private static final Dataset CHAT = Settings.of(Map.of("messages", "messages"));

@@ -16,7 +16,7 @@ import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.driver.dataset.Settings;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.Schema;
-import org.waggle.executor.tokenizer.ReservedExtra;
+import org.waggle.executor.text.tokenizer.ReservedExtra;
 
 /** The layouts of published tool datasets. Rows are JSON with single quotes. */
 class ToolRowsTest {

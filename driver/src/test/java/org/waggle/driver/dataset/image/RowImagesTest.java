@@ -35,11 +35,11 @@ import org.waggle.driver.dataset.source.MediaReferences;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.dataset.validation.ReservedValues;
 import org.waggle.driver.dataset.validation.ValidatedRows;
-import org.waggle.executor.image.ImageFile;
-import org.waggle.executor.image.ProblemImages;
-import org.waggle.executor.reward.external.TrlReward;
-import org.waggle.executor.task.DataFormat;
-import org.waggle.executor.tokenizer.ReservedExtra;
+import org.waggle.executor.prompt.image.ImageFile;
+import org.waggle.executor.prompt.image.ProblemImages;
+import org.waggle.executor.prompt.task.DataFormat;
+import org.waggle.executor.score.reward.external.TrlReward;
+import org.waggle.executor.text.tokenizer.ReservedExtra;
 
 /** Nothing here decodes an image, so the files hold words. In a row, {@code #cat} is that word in Base64. */
 class RowImagesTest {

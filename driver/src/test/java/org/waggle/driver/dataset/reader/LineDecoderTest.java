@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.RowValues;
-import org.waggle.executor.task.DataFormat;
+import org.waggle.executor.prompt.task.DataFormat;
 
 class LineDecoderTest {
     private static final LineDecoder JSONL = new LineDecoder(DataFormat.JSONL);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.waggle.common.failure.RunException;
-import org.waggle.executor.task.DataFormat;
+import org.waggle.executor.prompt.task.DataFormat;
 
 /** A small table, as spreadsheets, databases and people save it. */
 class SavedCsvTest {

@@ -17,7 +17,7 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.layout.DataFile;
 import org.waggle.driver.dataset.layout.DatasetCard;
-import org.waggle.executor.task.DataFormat;
+import org.waggle.executor.prompt.task.DataFormat;
 
 class FolderLayoutTest {
     private static final Storage STORAGE = new Storage(new Configuration());

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
-import org.waggle.executor.task.DataFormat;
+import org.waggle.executor.prompt.task.DataFormat;
 
 /** Table folders without their connectors. The suite {@code tables} reads them with connectors. */
 class FolderTablesTest {

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.imagefolder.ImageLayout;
 import org.waggle.driver.dataset.layout.DataFile;
-import org.waggle.executor.task.DataFormat;
+import org.waggle.executor.prompt.task.DataFormat;
 
 /** What is inferred about the data of a model that generates images. */
 @Tag("slow")

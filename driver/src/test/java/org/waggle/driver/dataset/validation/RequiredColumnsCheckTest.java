@@ -15,9 +15,9 @@ import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.driver.dataset.Settings;
 import org.waggle.driver.dataset.format.RowProblem;
 import org.waggle.driver.dataset.schema.BadRow;
-import org.waggle.executor.reward.ExactMatch;
-import org.waggle.executor.reward.Length;
-import org.waggle.executor.task.Dataset;
+import org.waggle.executor.prompt.task.Dataset;
+import org.waggle.executor.score.reward.ExactMatch;
+import org.waggle.executor.score.reward.Length;
 
 class RequiredColumnsCheckTest {
     private static final RequiredColumns REPLY =

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.recipe.DeferredRecipeError;
 import org.waggle.driver.spark.state.LargeShape;
-import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.model.policy.ModelSpec;
 
 class ShardCheckTest {
     @Test

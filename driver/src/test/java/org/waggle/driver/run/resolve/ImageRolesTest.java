@@ -26,7 +26,7 @@ import org.waggle.driver.dataset.validation.DataRules;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.train.phase.PhasePlugin;
 import org.waggle.executor.model.Models;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.RowTask;
 
 /** Which column holds the images of the prompts, and what a model of text makes of it. */
 class ImageRolesTest {

@@ -16,18 +16,18 @@ import org.waggle.common.data.Precision;
 import org.waggle.common.data.WeightedSums;
 import org.waggle.common.recipe.GradientTransport;
 import org.waggle.driver.spark.KryoTypes;
-import org.waggle.executor.architecture.LlamaConfig;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.DeviceShard;
 import org.waggle.executor.engine.DeviceValues;
 import org.waggle.executor.engine.GradientAccumulator;
 import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.TokenDerivatives;
+import org.waggle.executor.engine.optimizer.GradientValues;
 import org.waggle.executor.model.Model;
-import org.waggle.executor.optimizer.GradientValues;
-import org.waggle.executor.policy.DummyModel;
-import org.waggle.executor.policy.OpenPolicy;
-import org.waggle.executor.policy.WeightPieces;
+import org.waggle.executor.model.architecture.LlamaConfig;
+import org.waggle.executor.model.policy.DummyModel;
+import org.waggle.executor.model.policy.OpenPolicy;
+import org.waggle.executor.model.policy.WeightPieces;
 
 /** State on a device, which is a processor here, and what Spark has of it. */
 class DeviceHoldingTest {

@@ -4,7 +4,7 @@ import java.util.Map;
 import org.waggle.common.recipe.AdapterRecipe;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.executor.engine.config.ModelConfig;
-import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.model.policy.ModelSpec;
 
 /** The shapes of large published models, without their weights. */
 public enum LargeShape {

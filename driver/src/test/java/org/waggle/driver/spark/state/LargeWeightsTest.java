@@ -29,10 +29,10 @@ import org.waggle.common.weights.TensorSpec;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.common.weights.WeightFilesWriter;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.model.policy.InitialWeights;
+import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.storage.FrozenTensors;
 import org.waggle.executor.model.storage.StoredWeights;
-import org.waggle.executor.policy.InitialWeights;
-import org.waggle.executor.policy.ModelSpec;
 
 /** Reads and writes a few shards of models of 30 billion parameters. Their files are holes, and take no space. */
 @Tag("slow")

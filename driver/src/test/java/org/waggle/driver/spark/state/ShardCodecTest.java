@@ -19,7 +19,7 @@ import org.waggle.common.data.Precision;
 import org.waggle.common.data.WeightedSums;
 import org.waggle.common.recipe.GradientTransport;
 import org.waggle.driver.spark.KryoTypes;
-import org.waggle.executor.optimizer.OptimizerShard;
+import org.waggle.executor.engine.optimizer.OptimizerShard;
 import scala.reflect.ClassTag;
 import scala.reflect.ClassTag$;
 

@@ -1,7 +1,7 @@
 package org.waggle.driver.train.phase;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.waggle.executor.objective.KlEstimator.K3;
+import static org.waggle.executor.learn.objective.KlEstimator.K3;
 
 import java.util.List;
 import java.util.Map;
@@ -47,22 +47,22 @@ import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Selector;
 import org.waggle.common.spi.Task;
 import org.waggle.common.spi.Verifier.UnfinishedReasoning;
-import org.waggle.executor.advantage.LeaveOneOut;
-import org.waggle.executor.advantage.NoAdvantage;
-import org.waggle.executor.allocator.Fixed;
-import org.waggle.executor.composer.WeightedSum;
-import org.waggle.executor.evaluator.PassAtK;
-import org.waggle.executor.objective.Aggregation;
-import org.waggle.executor.objective.ClippedRatio;
-import org.waggle.executor.objective.CrossEntropy;
-import org.waggle.executor.objective.Dpo;
-import org.waggle.executor.objective.Slic;
-import org.waggle.executor.reward.ExactMatch;
-import org.waggle.executor.sampler.PlainSampler;
-import org.waggle.executor.selector.All;
-import org.waggle.executor.selector.BestAndWorst;
-import org.waggle.executor.task.Addition;
-import org.waggle.executor.task.Blank;
+import org.waggle.executor.learn.advantage.LeaveOneOut;
+import org.waggle.executor.learn.advantage.NoAdvantage;
+import org.waggle.executor.learn.objective.Aggregation;
+import org.waggle.executor.learn.objective.ClippedRatio;
+import org.waggle.executor.learn.objective.CrossEntropy;
+import org.waggle.executor.learn.objective.Dpo;
+import org.waggle.executor.learn.objective.Slic;
+import org.waggle.executor.learn.selector.All;
+import org.waggle.executor.learn.selector.BestAndWorst;
+import org.waggle.executor.prompt.task.Addition;
+import org.waggle.executor.prompt.task.Blank;
+import org.waggle.executor.rollout.allocator.Fixed;
+import org.waggle.executor.rollout.sampler.PlainSampler;
+import org.waggle.executor.score.composer.WeightedSum;
+import org.waggle.executor.score.evaluator.PassAtK;
+import org.waggle.executor.score.reward.ExactMatch;
 
 /** Built-in components that don't go together are found before a run starts. */
 class ContradictionsTest {

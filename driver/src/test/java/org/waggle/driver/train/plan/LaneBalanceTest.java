@@ -22,7 +22,7 @@ import org.waggle.common.data.SampleSummary;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.StopReason;
 import org.waggle.driver.train.plan.LaneAssignment.GroupCost;
-import org.waggle.executor.policy.Modality.TokenCost;
+import org.waggle.executor.model.policy.Modality.TokenCost;
 
 /** Counts the tokens of each gradient lane, with a prompt for every lane that has any of its group's items. */
 class LaneBalanceTest {

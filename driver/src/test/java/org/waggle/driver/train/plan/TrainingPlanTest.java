@@ -17,7 +17,7 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.data.StopReason;
 import org.waggle.common.failure.RunException;
 import org.waggle.executor.Examples;
-import org.waggle.executor.policy.Modality.TokenCost;
+import org.waggle.executor.model.policy.Modality.TokenCost;
 
 class TrainingPlanTest {
     private static final Seed SEED = new Seed(1);

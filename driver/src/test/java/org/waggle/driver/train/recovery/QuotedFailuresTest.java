@@ -15,7 +15,7 @@ import org.waggle.common.failure.NoExec;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Component;
 import org.waggle.driver.spark.files.ClusterFailures;
-import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.call.guard.Guarded;
 
 /** A user's code, a remote grader or a row may have the words of any fault of the machine. */
 class QuotedFailuresTest {

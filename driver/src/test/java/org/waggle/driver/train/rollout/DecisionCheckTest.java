@@ -14,8 +14,8 @@ import org.waggle.common.data.StopReason;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Allocator.Allotment;
 import org.waggle.executor.Examples;
-import org.waggle.executor.guard.Guarded;
-import org.waggle.executor.selector.All;
+import org.waggle.executor.call.guard.Guarded;
+import org.waggle.executor.learn.selector.All;
 
 class DecisionCheckTest {
     private static final Guarded<All> GUARDED = new Guarded<>("selector Own", new All(), 300);

@@ -39,12 +39,12 @@ import org.waggle.driver.train.phase.TypicalObjective;
 import org.waggle.driver.train.plan.ComponentStates;
 import org.waggle.driver.train.plan.Step;
 import org.waggle.executor.Examples;
-import org.waggle.executor.composer.WeightedSum;
-import org.waggle.executor.guard.Guarded;
-import org.waggle.executor.objective.CrossEntropy;
+import org.waggle.executor.call.guard.Guarded;
+import org.waggle.executor.learn.objective.CrossEntropy;
+import org.waggle.executor.prompt.task.Addition;
 import org.waggle.executor.rollout.RolloutRequest;
-import org.waggle.executor.sampler.PlainSampler;
-import org.waggle.executor.task.Addition;
+import org.waggle.executor.rollout.sampler.PlainSampler;
+import org.waggle.executor.score.composer.WeightedSum;
 
 class NodeDecisionsTest {
     private static final Seed SEED = new Seed(7);

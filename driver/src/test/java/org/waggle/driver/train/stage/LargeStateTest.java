@@ -38,12 +38,12 @@ import org.waggle.driver.spark.state.WeightShard;
 import org.waggle.driver.train.context.RunContext;
 import org.waggle.driver.train.context.StopSignal;
 import org.waggle.driver.train.phase.PhasePlugin;
+import org.waggle.executor.engine.optimizer.OptimizerShard;
 import org.waggle.executor.model.Models;
+import org.waggle.executor.model.policy.InitialWeights;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.ValueHead;
 import org.waggle.executor.model.storage.StoredWeights;
-import org.waggle.executor.optimizer.OptimizerShard;
-import org.waggle.executor.policy.InitialWeights;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.ValueHead;
 
 /** A small model stands for a large one: Spark's storage memory and the weight files are made as much smaller. */
 @Tag("slow")

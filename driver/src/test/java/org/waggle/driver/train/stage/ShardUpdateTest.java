@@ -19,10 +19,10 @@ import org.waggle.driver.spark.state.ShardLayout;
 import org.waggle.driver.spark.state.StateShard;
 import org.waggle.driver.spark.state.StateStorage;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
-import org.waggle.executor.optimizer.AdamW;
-import org.waggle.executor.optimizer.FlatRange;
-import org.waggle.executor.optimizer.OptimizerShard;
-import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.engine.optimizer.AdamW;
+import org.waggle.executor.engine.optimizer.FlatRange;
+import org.waggle.executor.engine.optimizer.OptimizerShard;
+import org.waggle.executor.model.policy.ModelSpec;
 
 /** From the lanes' parts of a shard to its next version. */
 class ShardUpdateTest {

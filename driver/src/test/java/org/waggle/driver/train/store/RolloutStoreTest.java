@@ -34,7 +34,7 @@ import org.waggle.common.data.TokenTrace;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.report.SampleGroup;
-import org.waggle.executor.image.ProblemImages;
+import org.waggle.executor.prompt.image.ProblemImages;
 
 @Tag("slow")
 class RolloutStoreTest {

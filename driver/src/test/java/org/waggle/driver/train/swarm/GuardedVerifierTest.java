@@ -12,7 +12,7 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
 import org.waggle.common.data.Verdict;
 import org.waggle.common.spi.Task;
-import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.call.guard.Guarded;
 
 class GuardedVerifierTest {
     private static final Problem PROBLEM = new Problem("p", "1+1=", "2", Map.of());

@@ -10,7 +10,7 @@ import org.waggle.common.spi.DecodingSession;
 import org.waggle.executor.engine.DecodingSpec;
 import org.waggle.executor.engine.Padding;
 import org.waggle.executor.engine.Policy;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /**
  * Tests whether a policy's sampling is batch-invariant on this hardware and in its precision. {@link Padding} achieves

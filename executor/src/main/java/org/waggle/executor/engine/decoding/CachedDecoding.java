@@ -18,7 +18,7 @@ import org.waggle.executor.engine.KvCache;
 import org.waggle.executor.engine.Padding;
 import org.waggle.executor.engine.PrefillLimits;
 import org.waggle.executor.engine.runtime.Tensors;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /**
  * A decoding session with a KV cache in one of the {@link DecodingForm}s.

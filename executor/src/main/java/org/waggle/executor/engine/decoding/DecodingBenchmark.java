@@ -13,7 +13,7 @@ import org.waggle.common.spi.DecodingSession;
 import org.waggle.executor.engine.DecodingSpec;
 import org.waggle.executor.engine.LaneTimer;
 import org.waggle.executor.engine.Policy;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /**
  * Measures a policy's decoding throughput, including sampling but not prefill.

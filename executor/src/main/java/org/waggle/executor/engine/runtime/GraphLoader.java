@@ -5,10 +5,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.slf4j.LoggerFactory;
 import org.waggle.common.failure.OneLine;
-import org.waggle.executor.cuda.GpuCache;
-import org.waggle.executor.cuda.GraphExtension;
-import org.waggle.executor.cuda.TorchPackage;
-import org.waggle.executor.natives.CudaDriver;
+import org.waggle.executor.host.cuda.GpuCache;
+import org.waggle.executor.host.cuda.GraphExtension;
+import org.waggle.executor.host.cuda.TorchPackage;
+import org.waggle.executor.host.natives.CudaDriver;
 
 /** Loads the CUDA graph extension after libtorch. Decoding works without it, so every failure is only a warning. */
 final class GraphLoader {

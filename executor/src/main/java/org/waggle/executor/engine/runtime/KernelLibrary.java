@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
-import org.waggle.executor.optimizer.ShardLoops;
+import org.waggle.executor.engine.optimizer.ShardLoops;
 
 /** Loads the library of the CPU kernels from the jar. libtorch must be loaded first. */
 final class KernelLibrary {

@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.message.Term;
-import org.waggle.executor.cuda.TorchPackage;
-import org.waggle.executor.natives.CudaDriver;
+import org.waggle.executor.host.cuda.TorchPackage;
+import org.waggle.executor.host.natives.CudaDriver;
 
 /**
  * Describes the libtorch loaded in this JVM.

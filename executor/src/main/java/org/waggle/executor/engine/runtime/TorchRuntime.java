@@ -19,11 +19,11 @@ import org.waggle.common.data.Precision;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
-import org.waggle.executor.cuda.TorchSearch;
 import org.waggle.executor.engine.runtime.LibtorchSource.Machine;
-import org.waggle.executor.natives.CudaDriver;
-import org.waggle.executor.natives.Offline;
-import org.waggle.executor.natives.ProcessEnd;
+import org.waggle.executor.host.cuda.TorchSearch;
+import org.waggle.executor.host.natives.CudaDriver;
+import org.waggle.executor.host.natives.Offline;
+import org.waggle.executor.host.natives.ProcessEnd;
 
 /** Loads libtorch and compiles scripts, once for each JVM. */
 public final class TorchRuntime {

@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.slf4j.LoggerFactory;
-import org.waggle.executor.cuda.CudaBuild;
-import org.waggle.executor.cuda.GpuCache;
-import org.waggle.executor.natives.CudaDriver;
+import org.waggle.executor.host.cuda.CudaBuild;
+import org.waggle.executor.host.cuda.GpuCache;
+import org.waggle.executor.host.natives.CudaDriver;
 
 /** Explains why this process computes on the CPU although it has a GPU. */
 public final class UnusedGpu {

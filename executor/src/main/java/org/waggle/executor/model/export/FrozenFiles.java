@@ -9,8 +9,8 @@ import org.waggle.common.storage.Storage;
 import org.waggle.common.weights.Dtype;
 import org.waggle.common.weights.TensorSpec;
 import org.waggle.common.weights.WeightFilesWriter;
-import org.waggle.executor.policy.MediaShape;
-import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.model.policy.MediaShape;
+import org.waggle.executor.model.policy.ModelSpec;
 
 /** Writes the files with the untrained weights of a {@link MediaShape}, which make its folder a complete model. */
 public final class FrozenFiles {

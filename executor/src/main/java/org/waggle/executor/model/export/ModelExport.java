@@ -27,10 +27,10 @@ import org.waggle.executor.model.Model;
 import org.waggle.executor.model.ModelFolder;
 import org.waggle.executor.model.SavedSettings;
 import org.waggle.executor.model.lora.LoraTargets;
+import org.waggle.executor.model.policy.InitialWeights;
+import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.storage.BaseFingerprint;
 import org.waggle.executor.model.storage.FrozenTensors;
-import org.waggle.executor.policy.InitialWeights;
-import org.waggle.executor.policy.ModelSpec;
 
 /**
  * Writes a model as a new folder in Hugging Face layout, one tensor at a time.

@@ -11,7 +11,7 @@ import org.waggle.common.weights.WeightFilesWriter;
 import org.waggle.executor.engine.AdapterLayout;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.model.Model;
-import org.waggle.executor.policy.MediaShape.LoraFile;
+import org.waggle.executor.model.policy.MediaShape.LoraFile;
 
 /**
  * A media model's adapter as its pipeline loads it. A pipeline skips tensors with PEFT's names, and does not read alpha

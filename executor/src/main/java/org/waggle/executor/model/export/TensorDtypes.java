@@ -11,8 +11,8 @@ import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.StackedTensors;
 import org.waggle.executor.model.fourbit.PackedTensor;
+import org.waggle.executor.model.policy.InitialWeights;
 import org.waggle.executor.model.storage.StoredWeights;
-import org.waggle.executor.policy.InitialWeights;
 
 /**
  * The dtypes of a weight file.

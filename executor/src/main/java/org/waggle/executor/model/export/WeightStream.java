@@ -7,7 +7,7 @@ import org.waggle.common.weights.Narrowing;
 import org.waggle.common.weights.TensorSpec;
 import org.waggle.common.weights.WeightFilesWriter;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
-import org.waggle.executor.policy.InitialWeights;
+import org.waggle.executor.model.policy.InitialWeights;
 
 /**
  * Reads a flat vector from start to end. It reads ahead, because each read opens the files and parses their headers.

@@ -7,7 +7,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.waggle.common.recipe.Quantization;
 import org.waggle.executor.engine.FourBitMatrix;
-import org.waggle.executor.policy.InitialWeights;
+import org.waggle.executor.model.policy.InitialWeights;
 
 /** Rounds weights to NF4 or FP4, with the same bits as {@code quantize_4bit} of bitsandbytes on a CPU. */
 final class FourBitQuantizer {

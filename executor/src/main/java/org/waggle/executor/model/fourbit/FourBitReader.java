@@ -4,7 +4,7 @@ import org.waggle.common.recipe.Quantization;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.engine.FourBitMatrix;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
-import org.waggle.executor.policy.InitialWeights;
+import org.waggle.executor.model.policy.InitialWeights;
 
 /**
  * Reads a matrix in 4 bits: as it is stored in such a format, or else by quantizing the stored values.

@@ -12,7 +12,7 @@ import org.waggle.common.architecture.Weight.Role;
 import org.waggle.executor.engine.AdapterLayout;
 import org.waggle.executor.engine.ParameterLayout;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
-import org.waggle.executor.optimizer.FlatRange;
+import org.waggle.executor.engine.optimizer.FlatRange;
 
 /**
  * The parameters that a model's key {@code frozen} selects among those that would be trained.

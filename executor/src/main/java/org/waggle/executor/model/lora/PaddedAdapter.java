@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
-import org.waggle.executor.policy.InitialWeights;
+import org.waggle.executor.model.policy.InitialWeights;
 
 /**
  * The weights of an adapter on some layers, as those of one on all layers. The others' A and B are 0, and get no

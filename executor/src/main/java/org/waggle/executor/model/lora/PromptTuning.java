@@ -15,10 +15,10 @@ import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.SavedModules;
-import org.waggle.executor.optimizer.FlatRange;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.TokenizerCache;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.engine.optimizer.FlatRange;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.TokenizerCache;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /**
  * Prompt tuning (arXiv:2104.08691) for a phase with {@link SoftPrompts}. The vectors are the embeddings of tokens that

@@ -22,13 +22,13 @@ import org.waggle.common.storage.Storage;
 import org.waggle.common.storage.UserEnvironment;
 import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
-import org.waggle.executor.hub.HubId;
+import org.waggle.executor.host.hub.HubId;
 import org.waggle.executor.model.lora.LoraCheck;
 import org.waggle.executor.model.lora.LoraTargets;
+import org.waggle.executor.model.policy.Modality;
+import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.storage.MultimodalNames;
 import org.waggle.executor.model.storage.StoredTensors;
-import org.waggle.executor.policy.Modality;
-import org.waggle.executor.policy.ModelSpec;
 
 /**
  * PEFT's {@code adapter_config.json}.

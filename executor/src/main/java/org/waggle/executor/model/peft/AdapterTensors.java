@@ -18,10 +18,10 @@ import org.waggle.common.warning.WarningKind;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.engine.AdapterLayout;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.model.policy.InitialWeights;
 import org.waggle.executor.model.storage.SnapshotPaths;
 import org.waggle.executor.model.storage.StoredTensors;
 import org.waggle.executor.model.storage.StoredWeights;
-import org.waggle.executor.policy.InitialWeights;
 
 /**
  * Reads PEFT's tensors as LoRA matrices A and B of one rank and scale, in each of the adapter's layers.

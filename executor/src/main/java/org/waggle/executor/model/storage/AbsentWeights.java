@@ -2,7 +2,7 @@ package org.waggle.executor.model.storage;
 
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Quantization;
-import org.waggle.executor.policy.InitialWeights;
+import org.waggle.executor.model.policy.InitialWeights;
 
 /**
  * Stands for the weights of a Hub model that is planned before they are downloaded.

@@ -26,8 +26,8 @@ import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.model.fourbit.FourBitReader;
 import org.waggle.executor.model.fourbit.PackedTensor;
-import org.waggle.executor.policy.InitialWeights;
-import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.model.policy.InitialWeights;
+import org.waggle.executor.model.policy.ModelSpec;
 
 /**
  * Identifies the base model of an adapter by hashes of the first values of a few dozen tensors. The values are hashed

@@ -18,7 +18,7 @@ import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.UnusedProjections;
 import org.waggle.executor.model.fourbit.FourBitReader;
 import org.waggle.executor.model.fourbit.PackedTensor;
-import org.waggle.executor.policy.InitialWeights;
+import org.waggle.executor.model.policy.InitialWeights;
 
 /**
  * The tensors of a multimodal model besides its text model, such as a vision encoder. They are never trained. Copying

@@ -8,8 +8,8 @@ import org.waggle.executor.engine.FourBitMatrix;
 import org.waggle.executor.engine.FrozenSource;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.WeightSource;
-import org.waggle.executor.policy.InitialWeights;
-import org.waggle.executor.policy.WeightPieces;
+import org.waggle.executor.model.policy.InitialWeights;
+import org.waggle.executor.model.policy.WeightPieces;
 
 /** Adapts a model's base weights to the interface from which the engine loads a frozen model. */
 public record FrozenWeights(InitialWeights weights) implements FrozenSource {

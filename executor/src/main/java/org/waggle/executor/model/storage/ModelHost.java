@@ -9,10 +9,10 @@ import java.util.concurrent.Callable;
 import org.apache.hadoop.conf.Configuration;
 import org.waggle.common.data.Precision;
 import org.waggle.common.storage.Storage;
-import org.waggle.executor.hub.ExecutorSnapshots;
-import org.waggle.executor.hub.HubId;
-import org.waggle.executor.policy.GpuShare;
-import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.host.hub.ExecutorSnapshots;
+import org.waggle.executor.host.hub.HubId;
+import org.waggle.executor.model.policy.GpuShare;
+import org.waggle.executor.model.policy.ModelSpec;
 
 /**
  * The file systems and the device of the process that opens a model. This module doesn't depend on Spark, so the driver

@@ -4,10 +4,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
-import org.waggle.executor.hub.CacheUse;
-import org.waggle.executor.hub.ExecutorSnapshots;
-import org.waggle.executor.hub.HubId;
-import org.waggle.executor.hub.ModelCache;
+import org.waggle.executor.host.hub.CacheUse;
+import org.waggle.executor.host.hub.ExecutorSnapshots;
+import org.waggle.executor.host.hub.HubId;
+import org.waggle.executor.host.hub.ModelCache;
 
 /** The paths at which this process reads the files of Hub models. */
 public final class SnapshotPaths {

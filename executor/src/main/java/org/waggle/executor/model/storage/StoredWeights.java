@@ -19,10 +19,10 @@ import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.StackedTensors;
 import org.waggle.executor.model.fourbit.FourBitReader;
 import org.waggle.executor.model.fourbit.PackedTensor;
+import org.waggle.executor.model.policy.InitialWeights;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.QuantizedLayers;
 import org.waggle.executor.model.tower.TowerTensors;
-import org.waggle.executor.policy.InitialWeights;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.QuantizedLayers;
 
 /**
  * Weights in a model or adapter folder. Each shard reads its own values, widened to float32, through a 1 MiB buffer.

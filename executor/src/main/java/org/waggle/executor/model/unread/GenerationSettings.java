@@ -14,9 +14,9 @@ import org.waggle.common.spi.Evaluator;
 import org.waggle.common.storage.Json;
 import org.waggle.common.warning.Warning;
 import org.waggle.common.warning.WarningKind;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.tokenizer.Tokenizer;
-import org.waggle.executor.tokenizer.UntrustedJson;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.text.tokenizer.Tokenizer;
+import org.waggle.executor.text.tokenizer.UntrustedJson;
 
 /**
  * A model's default settings for transformers' {@code generate}. A key is reported as ignored unless it is listed as

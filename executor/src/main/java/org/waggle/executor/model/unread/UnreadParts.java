@@ -8,7 +8,7 @@ import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.storage.Folders;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
-import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.model.policy.ModelSpec;
 
 /**
  * Reports the weights files and settings in a model's folder that are not read. Generation settings matter only to some

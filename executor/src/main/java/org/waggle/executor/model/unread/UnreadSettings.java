@@ -10,10 +10,10 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Json;
 import org.waggle.common.warning.Warning;
 import org.waggle.common.warning.WarningKind;
-import org.waggle.executor.image.ImageProcessor;
 import org.waggle.executor.prompt.ChatTemplate;
-import org.waggle.executor.tokenizer.Tokenizer;
-import org.waggle.executor.tokenizer.UntrustedJson;
+import org.waggle.executor.prompt.image.ImageProcessor;
+import org.waggle.executor.text.tokenizer.Tokenizer;
+import org.waggle.executor.text.tokenizer.UntrustedJson;
 
 /**
  * Reports the settings with which transformers would load another model or tokenizer than Waggle does.

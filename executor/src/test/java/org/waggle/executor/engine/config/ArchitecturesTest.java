@@ -16,13 +16,13 @@ import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.spi.Plugin;
-import org.waggle.executor.architecture.ArchitecturePlugin;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.network.Networks;
 import org.waggle.executor.engine.network.TestPolicies;
 import org.waggle.executor.engine.runtime.TorchArchive;
 import org.waggle.executor.engine.runtime.TorchRuntime;
+import org.waggle.executor.model.architecture.ArchitecturePlugin;
 
 /** Registering, configuring and compiling architectures. */
 class ArchitecturesTest {

@@ -10,10 +10,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.ModelRecipe.RandomLlama;
-import org.waggle.executor.architecture.LlamaConfig;
-import org.waggle.executor.architecture.PlainLlama;
 import org.waggle.executor.engine.GoldenTensors;
 import org.waggle.executor.engine.TextShape;
+import org.waggle.executor.model.architecture.LlamaConfig;
+import org.waggle.executor.model.architecture.PlainLlama;
 
 /** config.json of Hugging Face. */
 class ModelConfigTest {

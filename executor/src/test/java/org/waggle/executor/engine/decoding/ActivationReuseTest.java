@@ -40,7 +40,7 @@ import org.waggle.executor.engine.runtime.CpuArithmetic;
 import org.waggle.executor.engine.runtime.Tensors;
 import org.waggle.executor.engine.runtime.TorchRuntime;
 import org.waggle.executor.model.lora.LoraTargets;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /** Training on the activations that generation kept, against a policy that computes them again. */
 @EnabledIf("hasKernels")

@@ -22,7 +22,6 @@ import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.DecodingSession;
-import org.waggle.executor.architecture.LlamaConfig;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.DecodingSpec;
 import org.waggle.executor.engine.Policy;
@@ -34,7 +33,8 @@ import org.waggle.executor.engine.decoding.RandomSchedule.Play;
 import org.waggle.executor.engine.network.Networks;
 import org.waggle.executor.engine.network.TestPolicies;
 import org.waggle.executor.engine.runtime.TorchRuntime;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.model.architecture.LlamaConfig;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /** Prefill at an offset, in standard and other layers, and in each cache layout. */
 @Tag("slow")

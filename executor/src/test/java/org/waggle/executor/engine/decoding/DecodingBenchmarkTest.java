@@ -17,7 +17,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.executor.engine.LaneTimer;
 import org.waggle.executor.engine.network.TestPolicies;
 import org.waggle.executor.engine.runtime.TorchArguments;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /** What {@code waggle bench} measures with. */
 class DecodingBenchmarkTest {

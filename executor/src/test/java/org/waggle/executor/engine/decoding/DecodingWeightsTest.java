@@ -6,12 +6,12 @@ import ai.djl.Device;
 import ai.djl.pytorch.engine.PtNDManager;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import org.waggle.executor.architecture.LlamaConfig;
 import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.network.TestPolicies;
 import org.waggle.executor.engine.runtime.TorchArchive;
 import org.waggle.executor.engine.runtime.TorchRuntime;
 import org.waggle.executor.engine.runtime.TorchScript;
+import org.waggle.executor.model.architecture.LlamaConfig;
 
 /** Reordered weights: their life, and platforms that lack them. */
 class DecodingWeightsTest {

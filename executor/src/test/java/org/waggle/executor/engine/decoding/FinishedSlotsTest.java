@@ -10,11 +10,11 @@ import org.junit.jupiter.api.Test;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
 import org.waggle.common.spi.DecodingSession;
-import org.waggle.executor.architecture.LlamaConfig;
 import org.waggle.executor.engine.DecodingSpec;
 import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.network.TestPolicies;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.model.architecture.LlamaConfig;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 @Tag("slow")
 class FinishedSlotsTest {

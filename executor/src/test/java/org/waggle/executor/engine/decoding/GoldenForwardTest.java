@@ -20,7 +20,7 @@ import org.waggle.executor.engine.GoldenTensors;
 import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.TokenScores;
 import org.waggle.executor.engine.network.TestPolicies;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /** The forward pass against transformers, float32. */
 class GoldenForwardTest {

@@ -20,7 +20,7 @@ import org.waggle.executor.engine.DecodingSpec;
 import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.network.TestPolicies;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /** Fork, peek and bias, in standard and other layers, and in each cache layout. */
 class GuidanceTest {

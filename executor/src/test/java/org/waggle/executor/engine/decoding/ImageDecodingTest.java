@@ -27,7 +27,7 @@ import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.network.ImageExamples;
 import org.waggle.executor.engine.network.TestPolicies;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /** Cached decoding with images, compared with scoring whole sequences. */
 @Tag("slow")

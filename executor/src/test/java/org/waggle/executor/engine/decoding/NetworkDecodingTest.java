@@ -29,8 +29,8 @@ import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.config.ModelConfig;
 import org.waggle.executor.engine.network.Networks;
 import org.waggle.executor.engine.network.TestPolicies;
-import org.waggle.executor.policy.WeightPieces;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.model.policy.WeightPieces;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /** Cached decoding of several architectures, compared with scoring whole sequences. */
 class NetworkDecodingTest {

@@ -29,8 +29,8 @@ import org.waggle.executor.engine.Policy.ShownImages;
 import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.network.ImageExamples;
 import org.waggle.executor.engine.network.TestPolicies;
-import org.waggle.executor.sampler.ContinuousBatch;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.rollout.sampler.ContinuousBatch;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /** Sessions on the smallest pool of pages. A CPU gathers the pages, so it can be compared closely in float32. */
 class PagedDecodingTest {

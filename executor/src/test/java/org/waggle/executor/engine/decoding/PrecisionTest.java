@@ -17,7 +17,6 @@ import org.waggle.common.data.Precision;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.spi.DecodingSession;
-import org.waggle.executor.architecture.LlamaConfig;
 import org.waggle.executor.engine.Activations;
 import org.waggle.executor.engine.AdapterLayout;
 import org.waggle.executor.engine.ComputeSettings;
@@ -29,7 +28,8 @@ import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.TokenDerivatives;
 import org.waggle.executor.engine.network.TestPolicies;
 import org.waggle.executor.engine.runtime.Libtorch;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.model.architecture.LlamaConfig;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /** Computing in bfloat16, beside float32 with the same, rounded weights. */
 class PrecisionTest {

@@ -18,7 +18,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.waggle.common.data.Precision;
 import org.waggle.common.data.Seed;
 import org.waggle.common.spi.DecodingSession;
-import org.waggle.executor.architecture.LlamaConfig;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.DecodingSpec;
 import org.waggle.executor.engine.TextShape;
@@ -27,7 +26,8 @@ import org.waggle.executor.engine.TokenScores;
 import org.waggle.executor.engine.decoding.GroupSchedule.Sample;
 import org.waggle.executor.engine.network.Networks;
 import org.waggle.executor.engine.network.TestPolicies;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.model.architecture.LlamaConfig;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /** Slots that share prompts, against scoring each sequence alone. With the CPU kernels, the bits are the same. */
 @Tag("slow")

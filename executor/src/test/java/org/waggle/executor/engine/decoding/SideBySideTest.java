@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Test;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
 import org.waggle.common.spi.DecodingSession;
-import org.waggle.executor.architecture.LlamaConfig;
 import org.waggle.executor.engine.DecodingSpec;
 import org.waggle.executor.engine.GradientAccumulator;
 import org.waggle.executor.engine.TextShape;
@@ -23,7 +22,8 @@ import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.TokenDerivatives;
 import org.waggle.executor.engine.TokenScores;
 import org.waggle.executor.engine.network.TestPolicies;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.model.architecture.LlamaConfig;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /** Same work, same bits: over calls, and with several threads on one policy. */
 class SideBySideTest {

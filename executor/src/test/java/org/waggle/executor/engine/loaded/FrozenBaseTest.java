@@ -44,9 +44,6 @@ import org.waggle.common.weights.Dtype;
 import org.waggle.common.weights.TensorSpec;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.common.weights.WeightFilesWriter;
-import org.waggle.executor.architecture.LlamaConfig;
-import org.waggle.executor.architecture.LlamaVariant;
-import org.waggle.executor.architecture.OptionalParameter;
 import org.waggle.executor.engine.Activations;
 import org.waggle.executor.engine.AdapterLayout;
 import org.waggle.executor.engine.ComputeSettings;
@@ -61,11 +58,14 @@ import org.waggle.executor.engine.TokenDerivatives;
 import org.waggle.executor.engine.TokenScores;
 import org.waggle.executor.engine.network.Networks;
 import org.waggle.executor.engine.network.TestPolicies;
+import org.waggle.executor.model.architecture.LlamaConfig;
+import org.waggle.executor.model.architecture.LlamaVariant;
+import org.waggle.executor.model.architecture.OptionalParameter;
 import org.waggle.executor.model.lora.LoraTargets;
+import org.waggle.executor.model.policy.QuantizedLayers;
 import org.waggle.executor.model.storage.FrozenWeights;
 import org.waggle.executor.model.storage.StoredWeights;
-import org.waggle.executor.policy.QuantizedLayers;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /** A frozen base, mapped, quantized or offloaded, against the same values in a flat vector. */
 @Tag("slow")

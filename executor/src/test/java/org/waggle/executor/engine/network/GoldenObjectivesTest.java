@@ -2,10 +2,10 @@ package org.waggle.executor.engine.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
-import static org.waggle.executor.objective.Aggregation.FIXED_LENGTH_MEAN;
-import static org.waggle.executor.objective.Aggregation.SEQUENCE_MEAN;
-import static org.waggle.executor.objective.Aggregation.TOKEN_MEAN;
-import static org.waggle.executor.objective.KlEstimator.K3;
+import static org.waggle.executor.learn.objective.Aggregation.FIXED_LENGTH_MEAN;
+import static org.waggle.executor.learn.objective.Aggregation.SEQUENCE_MEAN;
+import static org.waggle.executor.learn.objective.Aggregation.TOKEN_MEAN;
+import static org.waggle.executor.learn.objective.KlEstimator.K3;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
@@ -33,7 +33,6 @@ import org.waggle.common.spi.SequenceAdvantage;
 import org.waggle.common.spi.TokenArrays;
 import org.waggle.executor.Examples;
 import org.waggle.executor.LocalBatch;
-import org.waggle.executor.advantage.TopEntropyTokens;
 import org.waggle.executor.engine.GoldenTensors;
 import org.waggle.executor.engine.GradientAccumulator;
 import org.waggle.executor.engine.TokenBatch;
@@ -41,12 +40,13 @@ import org.waggle.executor.engine.TokenDerivatives;
 import org.waggle.executor.engine.TokenLoss;
 import org.waggle.executor.engine.TokenScores;
 import org.waggle.executor.engine.decoding.GeneratingPolicy;
-import org.waggle.executor.objective.ClippedRatio;
-import org.waggle.executor.objective.ClippedSequenceRatio;
-import org.waggle.executor.objective.ClippedWeight;
-import org.waggle.executor.objective.EntropyBonus;
-import org.waggle.executor.objective.SoftClippedRatio;
-import org.waggle.executor.objective.TwoSidedClip;
+import org.waggle.executor.learn.advantage.TopEntropyTokens;
+import org.waggle.executor.learn.objective.ClippedRatio;
+import org.waggle.executor.learn.objective.ClippedSequenceRatio;
+import org.waggle.executor.learn.objective.ClippedWeight;
+import org.waggle.executor.learn.objective.EntropyBonus;
+import org.waggle.executor.learn.objective.SoftClippedRatio;
+import org.waggle.executor.learn.objective.TwoSidedClip;
 
 /** Losses, metrics and gradients of a whole model against TRL, whose padding is stripped here. */
 class GoldenObjectivesTest {

@@ -26,12 +26,12 @@ import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.TokenDerivatives;
 import org.waggle.executor.engine.TokenScores;
 import org.waggle.executor.engine.decoding.GeneratingPolicy;
-import org.waggle.executor.objective.Dpo;
-import org.waggle.executor.objective.Hinge;
-import org.waggle.executor.objective.Ipo;
-import org.waggle.executor.objective.Orpo;
-import org.waggle.executor.objective.Simpo;
-import org.waggle.executor.objective.Slic;
+import org.waggle.executor.learn.objective.Dpo;
+import org.waggle.executor.learn.objective.Hinge;
+import org.waggle.executor.learn.objective.Ipo;
+import org.waggle.executor.learn.objective.Orpo;
+import org.waggle.executor.learn.objective.Simpo;
+import org.waggle.executor.learn.objective.Slic;
 
 /** Losses and gradients of a whole model on preference pairs against formulas written in torch. */
 class GoldenPairsTest {

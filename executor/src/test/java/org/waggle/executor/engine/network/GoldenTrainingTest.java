@@ -25,13 +25,13 @@ import org.waggle.executor.engine.TokenDerivatives;
 import org.waggle.executor.engine.TokenScores;
 import org.waggle.executor.engine.config.ModelConfig;
 import org.waggle.executor.engine.decoding.GeneratingPolicy;
-import org.waggle.executor.objective.CrossEntropy;
-import org.waggle.executor.optimizer.AdamW;
-import org.waggle.executor.optimizer.AdamW.Update;
-import org.waggle.executor.optimizer.FlatRange;
-import org.waggle.executor.optimizer.GradientNorm;
-import org.waggle.executor.optimizer.LearningRate;
-import org.waggle.executor.optimizer.OptimizerShard;
+import org.waggle.executor.engine.optimizer.AdamW;
+import org.waggle.executor.engine.optimizer.AdamW.Update;
+import org.waggle.executor.engine.optimizer.FlatRange;
+import org.waggle.executor.engine.optimizer.GradientNorm;
+import org.waggle.executor.engine.optimizer.LearningRate;
+import org.waggle.executor.engine.optimizer.OptimizerShard;
+import org.waggle.executor.learn.objective.CrossEntropy;
 
 /** Six supervised updates, with clip, decay and schedule, in three shards, against torch and transformers. */
 class GoldenTrainingTest {

@@ -15,7 +15,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.waggle.common.data.Precision;
 import org.waggle.common.failure.RunException;
-import org.waggle.executor.architecture.LlamaConfig;
 import org.waggle.executor.engine.Activations;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.GoldenTensors;
@@ -27,6 +26,7 @@ import org.waggle.executor.engine.TokenDerivatives;
 import org.waggle.executor.engine.TokenLoss;
 import org.waggle.executor.engine.TokenScores;
 import org.waggle.executor.engine.decoding.GeneratingPolicy;
+import org.waggle.executor.model.architecture.LlamaConfig;
 
 /** The backward pass. */
 class GradientTest {

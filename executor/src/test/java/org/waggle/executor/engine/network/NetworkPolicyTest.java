@@ -26,8 +26,6 @@ import org.waggle.common.architecture.Script;
 import org.waggle.common.data.Precision;
 import org.waggle.common.data.Seed;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
-import org.waggle.executor.architecture.LlamaConfig;
-import org.waggle.executor.architecture.OptionalParameter;
 import org.waggle.executor.engine.Activations;
 import org.waggle.executor.engine.AdapterLayout;
 import org.waggle.executor.engine.ComputeSettings;
@@ -40,7 +38,9 @@ import org.waggle.executor.engine.TokenBatch.Family;
 import org.waggle.executor.engine.TokenDerivatives;
 import org.waggle.executor.engine.TokenScores;
 import org.waggle.executor.engine.WeightSource;
-import org.waggle.executor.policy.WeightPieces;
+import org.waggle.executor.model.architecture.LlamaConfig;
+import org.waggle.executor.model.architecture.OptionalParameter;
+import org.waggle.executor.model.policy.WeightPieces;
 
 /** Scores and gradients of architectures, against other scripts of the same model and against finite differences. */
 @Tag("slow")

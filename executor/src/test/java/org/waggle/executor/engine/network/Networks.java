@@ -7,11 +7,11 @@ import org.waggle.common.architecture.Head;
 import org.waggle.common.architecture.Network;
 import org.waggle.common.architecture.Script;
 import org.waggle.common.data.Seed;
-import org.waggle.executor.architecture.LlamaConfig;
 import org.waggle.executor.engine.ParameterLayout;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.config.ModelConfig;
+import org.waggle.executor.model.architecture.LlamaConfig;
 
 /** Models for tests. */
 public final class Networks {

@@ -11,9 +11,6 @@ import java.util.Set;
 import org.waggle.common.architecture.RopeScaling;
 import org.waggle.common.architecture.RotaryEmbedding;
 import org.waggle.common.data.Seed;
-import org.waggle.executor.architecture.LlamaConfig;
-import org.waggle.executor.architecture.LlamaVariant;
-import org.waggle.executor.architecture.OptionalParameter;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.GoldenTensors;
 import org.waggle.executor.engine.ParameterLayout;
@@ -21,7 +18,10 @@ import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.WeightSource;
 import org.waggle.executor.engine.config.ModelConfig;
 import org.waggle.executor.engine.decoding.GeneratingPolicy;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.model.architecture.LlamaConfig;
+import org.waggle.executor.model.architecture.LlamaVariant;
+import org.waggle.executor.model.architecture.OptionalParameter;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /** Policies for tests. */
 public final class TestPolicies {

@@ -12,7 +12,7 @@ import org.waggle.executor.engine.AdapterLayout;
 import org.waggle.executor.engine.ParameterLayout;
 import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.config.ModelConfig;
-import org.waggle.executor.optimizer.FlatRange;
+import org.waggle.executor.engine.optimizer.FlatRange;
 
 /** What names select in the families whose modules are not named like Llama's. */
 class FamilyTargetsTest {

@@ -13,7 +13,7 @@ import org.waggle.common.data.Scores;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Composer;
 import org.waggle.common.spi.StepContext;
-import org.waggle.executor.composer.Gated;
+import org.waggle.executor.score.composer.Gated;
 
 /**
  * Zeroes each channel if a higher-priority channel is below its threshold, then applies another composer:

@@ -14,8 +14,8 @@ import org.waggle.common.spi.Allocator;
 import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
-import org.waggle.executor.allocator.Fixed;
-import org.waggle.executor.reward.external.TrlReward;
+import org.waggle.executor.rollout.allocator.Fixed;
+import org.waggle.executor.score.reward.external.TrlReward;
 
 /**
  * The exploration of EEF, Exploring Expert Failures (arXiv:2504.13145). Along a failed expert trajectory of T turns,

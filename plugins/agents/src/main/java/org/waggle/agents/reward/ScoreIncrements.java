@@ -10,7 +10,7 @@ import org.waggle.common.data.Scores;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
-import org.waggle.executor.episode.EnvironmentReward;
+import org.waggle.executor.rollout.episode.EnvironmentReward;
 
 /**
  * The dense reward of "A Practitioner's Guide to Multi-turn Agentic RL" (arXiv:2510.01132). With score increments s_t:

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.waggle.common.data.Remark;
 import org.waggle.common.data.Scores;
 import org.waggle.executor.Examples;
-import org.waggle.executor.composer.WeightedSum;
+import org.waggle.executor.score.composer.WeightedSum;
 
 class GatedByPriorityTest {
     private static final WeightedSum SUM = new WeightedSum(Map.of("tests", 1.0, "patch", 1.0, "form", 1.0));

@@ -20,7 +20,7 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Episode;
 import org.waggle.common.storage.Json;
-import org.waggle.executor.episode.EnvironmentReward;
+import org.waggle.executor.rollout.episode.EnvironmentReward;
 
 class ExpertRestartsTest {
     private static final Maze MAZE = new Maze(12, 0, false, List.of("score"), 0, 0);

@@ -24,8 +24,8 @@ import org.waggle.common.episode.Trajectory;
 import org.waggle.common.spi.Composer;
 import org.waggle.common.spi.Episode;
 import org.waggle.executor.Examples;
-import org.waggle.executor.composer.WeightedSum;
-import org.waggle.executor.episode.EnvironmentReward;
+import org.waggle.executor.rollout.episode.EnvironmentReward;
+import org.waggle.executor.score.composer.WeightedSum;
 
 class MazeTest {
     private static final List<String> ALL = List.of("success", "score", "outcome", "look", "cells");

@@ -6,7 +6,7 @@ import java.util.Map;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Json;
-import org.waggle.executor.http.Service;
+import org.waggle.executor.call.http.Service;
 
 /**
  * Runs programs through SandboxFusion's {@code /run_code}. The script that it sends is the sandbox's own server, with

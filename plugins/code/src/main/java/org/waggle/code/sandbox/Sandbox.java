@@ -12,8 +12,8 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.NativeDependency;
-import org.waggle.executor.guard.Background;
-import org.waggle.executor.http.Service;
+import org.waggle.executor.call.guard.Background;
+import org.waggle.executor.call.http.Service;
 
 @Doc("Where generated Python runs, and its limits. A program that exceeds a limit fails.")
 public record Sandbox(

@@ -7,8 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
 import org.waggle.common.storage.UserEnvironment;
+import org.waggle.executor.call.python.PythonExecutable;
 import org.waggle.executor.model.storage.ModelHost;
-import org.waggle.executor.python.PythonExecutable;
 
 /** A running server of the sandbox, for one thread at a time. It exits when its input closes, so also with the JVM. */
 final class ServerProcess {

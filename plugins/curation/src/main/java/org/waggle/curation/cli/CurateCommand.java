@@ -18,7 +18,7 @@ import org.waggle.driver.cli.option.TimeoutOption;
 import org.waggle.driver.cli.option.YamlArgument;
 import org.waggle.driver.run.resolve.LazySpark;
 import org.waggle.driver.train.phase.PhasePlugin;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.RowTask;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.waggle.common.recipe.RewardRecipe;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.RowTask;
 
 /** The rewards and settings that pairs are curated by. */
 public sealed interface Criteria {

@@ -26,7 +26,7 @@ import org.waggle.driver.dataset.format.PairColumns;
 import org.waggle.driver.dataset.reader.ReadFailure;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.files.DriverFiles;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.RowTask;
 
 /**
  * Curates a preference dataset: validates all rows, scores them once, and writes each to {@code kept} or

@@ -11,8 +11,8 @@ import org.waggle.common.spi.Reward;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.files.ClusterResources;
-import org.waggle.executor.inference.ComponentModels;
 import org.waggle.executor.model.Model;
+import org.waggle.executor.rollout.inference.ComponentModels;
 import org.waggle.executor.score.ScoreWorker;
 
 /**

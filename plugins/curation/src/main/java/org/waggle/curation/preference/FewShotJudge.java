@@ -10,9 +10,9 @@ import org.waggle.common.recipe.Components;
 import org.waggle.common.recipe.RewardRecipe;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
-import org.waggle.executor.reward.judge.JudgeReward;
-import org.waggle.executor.reward.judge.JudgeWrapper;
-import org.waggle.executor.tokenizer.ReservedExtra;
+import org.waggle.executor.score.reward.judge.JudgeReward;
+import org.waggle.executor.score.reward.judge.JudgeWrapper;
+import org.waggle.executor.text.tokenizer.ReservedExtra;
 
 /**
  * Skywork-Reward-V2's preference-aware labelling (arXiv:2507.01352): every LLM judge within a reward reads some

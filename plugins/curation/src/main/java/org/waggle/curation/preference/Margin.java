@@ -5,7 +5,7 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import org.waggle.common.data.Moments;
 import org.waggle.common.data.ScoredGroup;
-import org.waggle.executor.reward.MemberScores;
+import org.waggle.executor.score.reward.MemberScores;
 
 /**
  * A reward's score of the chosen completion minus that of the rejected one.

@@ -22,8 +22,8 @@ import org.waggle.driver.dataset.reader.RowLocation;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.dataset.validation.ReservedValues;
-import org.waggle.executor.task.BadRowAction;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.BadRowAction;
+import org.waggle.executor.prompt.task.RowTask;
 
 /**
  * Reads preference pairs into the schema {@link Rows#READ}, and validates them as training does.

@@ -18,7 +18,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.driver.run.evaluation.TextScorer;
 import org.waggle.executor.score.ScoreWorker;
-import org.waggle.executor.tokenizer.ReservedExtra;
+import org.waggle.executor.text.tokenizer.ReservedExtra;
 
 /**
  * Scores the pairs of a partition, from {@link Rows#READ} to {@link Rows#SCORED}, in their order.

@@ -13,7 +13,7 @@ import org.waggle.driver.dataset.source.DataOrigins;
 import org.waggle.driver.dataset.source.Source;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.spark.HadoopSettings;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.RowTask;
 
 /**
  * An open preference dataset.

@@ -3,7 +3,7 @@ package org.waggle.curation.preference;
 import org.waggle.common.data.Preference;
 import org.waggle.common.data.Problem;
 import org.waggle.executor.prompt.Transcript;
-import org.waggle.executor.tokenizer.ReservedExtra;
+import org.waggle.executor.text.tokenizer.ReservedExtra;
 
 /** A preference pair as a judge reads it, whatever the layout of its row. */
 record PairText(String prompt, String chosen, String rejected) {

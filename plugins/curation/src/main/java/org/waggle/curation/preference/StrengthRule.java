@@ -4,7 +4,7 @@ import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.Map;
 import org.waggle.curation.preference.Decision.Action;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.RowTask;
 
 /**
  * Treats pairs by their preference strength μ, the mean margin of an ensemble, as in Secrets of RLHF II

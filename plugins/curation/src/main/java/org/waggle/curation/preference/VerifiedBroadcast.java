@@ -20,7 +20,7 @@ import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Json;
 import org.waggle.driver.dataset.reader.ReadFailure;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.RowTask;
 
 /**
  * Sends the verified pairs to the executors.

@@ -2,7 +2,7 @@ package org.waggle.explore.environment;
 
 import java.util.List;
 import org.waggle.common.data.Doc;
-import org.waggle.executor.guard.UserClasses;
+import org.waggle.executor.call.guard.UserClasses;
 import org.waggle.explore.environment.Simulator.Actor;
 import org.waggle.explore.environment.Simulator.Spaces;
 

@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Job;
-import org.waggle.executor.objective.Logistic;
+import org.waggle.executor.learn.objective.Logistic;
 import org.waggle.explore.environment.Playout;
 import org.waggle.explore.environment.Simulator;
 import org.waggle.explore.lsvi.GreedyPolicy.Player;

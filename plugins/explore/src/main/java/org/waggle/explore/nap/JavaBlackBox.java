@@ -1,7 +1,7 @@
 package org.waggle.explore.nap;
 
 import org.waggle.common.data.Doc;
-import org.waggle.executor.guard.UserClasses;
+import org.waggle.executor.call.guard.UserClasses;
 import org.waggle.explore.environment.UserCode;
 
 /** A class that implements {@link BlackBox}, by its name. */

@@ -7,9 +7,9 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.data.Shorthand;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Resource;
-import org.waggle.executor.reward.external.AdaptedPython;
-import org.waggle.executor.reward.external.PythonAdapter;
-import org.waggle.executor.reward.external.PythonProgram;
+import org.waggle.executor.score.reward.external.AdaptedPython;
+import org.waggle.executor.score.reward.external.PythonAdapter;
+import org.waggle.executor.score.reward.external.PythonProgram;
 
 /** A Python function, called once for each point. */
 @Doc("A Python function f(x, task) of a list of numbers in [0, 1] and an integer. The run stores the code.")

@@ -6,9 +6,9 @@ import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.OptimizerRecipe;
 import org.waggle.common.recipe.ScheduleRecipe;
-import org.waggle.executor.optimizer.AdamW;
-import org.waggle.executor.optimizer.GradientNorm;
-import org.waggle.executor.optimizer.OptimizerShard;
+import org.waggle.executor.engine.optimizer.AdamW;
+import org.waggle.executor.engine.optimizer.GradientNorm;
+import org.waggle.executor.engine.optimizer.OptimizerShard;
 
 /**
  * Parameters with their Adam state. Immutable.

@@ -12,7 +12,7 @@ import org.waggle.common.architecture.ConfigNode;
 import org.waggle.common.warning.Warning;
 import org.waggle.common.warning.WarningKind;
 import org.waggle.executor.model.ModelFolder;
-import org.waggle.executor.tokenizer.TokenizerFiles;
+import org.waggle.executor.text.tokenizer.TokenizerFiles;
 import org.waggle.flow.network.PartReader;
 
 /** A diffusers folder's {@code model_index.json}: which components it has, and where their files are. */

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import org.waggle.common.storage.Json;
 import org.waggle.common.warning.Warning;
 import org.waggle.common.warning.WarningKind;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 import org.waggle.flow.network.PartReader;
 
 /** Finds embeddings of several vectors: diffusers expands an added token {@code X} in a prompt to {@code X X_1 X_2}. */

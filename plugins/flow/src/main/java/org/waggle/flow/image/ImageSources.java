@@ -11,7 +11,7 @@ import org.waggle.common.message.Term;
 import org.waggle.common.storage.Json;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.model.storage.ModelHost;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.RowTask;
 
 /** Reads the image that a dataset's value holds or names. */
 public final class ImageSources {

@@ -9,7 +9,7 @@ import org.waggle.common.data.TrainingItem;
 import org.waggle.common.spi.ItemLoss;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.TokenArrays;
-import org.waggle.executor.objective.Dpo;
+import org.waggle.executor.learn.objective.Dpo;
 
 /**
  * RPO's loss (arXiv:2407.12164): the denoising loss ℓ of a pair's first image, the reference, plus DPO on the changes

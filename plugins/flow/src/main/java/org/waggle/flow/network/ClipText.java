@@ -7,7 +7,7 @@ import org.waggle.common.architecture.Weight.Role;
 import org.waggle.common.failure.RunException;
 import org.waggle.executor.engine.loaded.ModuleDefinition;
 import org.waggle.executor.engine.loaded.TensorRows;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 import org.waggle.vision.tower.ClipLayers;
 import org.waggle.vision.tower.Declaration;
 

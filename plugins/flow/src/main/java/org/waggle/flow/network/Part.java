@@ -6,9 +6,9 @@ import org.waggle.common.data.Precision;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.loaded.ModuleDefinition;
 import org.waggle.executor.engine.loaded.TorchModule;
-import org.waggle.executor.policy.InitialWeights;
-import org.waggle.executor.policy.PolicyCache;
-import org.waggle.executor.policy.WeightPieces;
+import org.waggle.executor.model.policy.InitialWeights;
+import org.waggle.executor.model.policy.PolicyCache;
+import org.waggle.executor.model.policy.WeightPieces;
 
 /**
  * One network of a model, with the source of its weights.

@@ -6,7 +6,7 @@ import org.waggle.common.architecture.Weight.Role;
 import org.waggle.common.data.Seed;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.loaded.ModuleDefinition;
-import org.waggle.executor.policy.InitialWeights;
+import org.waggle.executor.model.policy.InitialWeights;
 
 /**
  * Random weights: matrices and kernels are normal with variance 1 / inputs, embeddings standard normal, norms 1 and

@@ -22,7 +22,7 @@ import org.waggle.executor.engine.TokenLoss;
 import org.waggle.executor.engine.TokenScores;
 import org.waggle.executor.engine.WeightSource;
 import org.waggle.executor.engine.loaded.TorchModule;
-import org.waggle.executor.policy.GeneratorSpec;
+import org.waggle.executor.model.policy.GeneratorSpec;
 import org.waggle.flow.denoise.Denoiser;
 import org.waggle.flow.denoise.DenoiserInput;
 import org.waggle.flow.denoise.DenoisingSession;

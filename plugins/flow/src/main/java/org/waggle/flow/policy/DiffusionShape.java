@@ -15,7 +15,7 @@ import org.waggle.executor.engine.ParameterLayout;
 import org.waggle.executor.engine.Policy;
 import org.waggle.executor.engine.WeightSource;
 import org.waggle.executor.engine.loaded.TorchModule;
-import org.waggle.executor.policy.MediaShape;
+import org.waggle.executor.model.policy.MediaShape;
 import org.waggle.flow.denoise.Example;
 import org.waggle.flow.image.Image;
 import org.waggle.flow.image.ImageSources;

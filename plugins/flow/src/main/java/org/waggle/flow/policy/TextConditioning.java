@@ -8,8 +8,8 @@ import java.util.Map;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.storage.LruCache;
 import org.waggle.executor.engine.ComputeSettings;
-import org.waggle.executor.policy.TokenizerCache;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.model.policy.TokenizerCache;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 import org.waggle.flow.network.ClipText;
 import org.waggle.flow.network.Part;
 

@@ -21,10 +21,10 @@ import org.waggle.common.spi.ColumnReader;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
 import org.waggle.common.storage.Json;
-import org.waggle.executor.image.ProblemImages;
-import org.waggle.executor.reward.judge.JudgeReward;
-import org.waggle.executor.reward.judge.JudgeWrapper;
-import org.waggle.executor.task.ProblemColumns;
+import org.waggle.executor.prompt.image.ProblemImages;
+import org.waggle.executor.prompt.task.ProblemColumns;
+import org.waggle.executor.score.reward.judge.JudgeReward;
+import org.waggle.executor.score.reward.judge.JudgeWrapper;
 import org.waggle.flow.image.Image;
 
 /**

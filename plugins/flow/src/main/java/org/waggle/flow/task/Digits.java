@@ -6,7 +6,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
 import org.waggle.common.failure.Check;
-import org.waggle.executor.task.Epochs;
+import org.waggle.executor.prompt.task.Epochs;
 import org.waggle.flow.image.Image;
 import org.waggle.flow.schedule.Vectors;
 

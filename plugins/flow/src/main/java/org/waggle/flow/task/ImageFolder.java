@@ -14,9 +14,9 @@ import org.waggle.common.data.Split;
 import org.waggle.common.failure.Check;
 import org.waggle.common.recipe.ComponentAlias;
 import org.waggle.common.spi.Resource;
-import org.waggle.executor.task.BadRowAction;
-import org.waggle.executor.task.Epochs;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.BadRowAction;
+import org.waggle.executor.prompt.task.Epochs;
+import org.waggle.executor.prompt.task.RowTask;
 
 /**
  * An alias for a dataset of the format {@code images}. It acts as a task only for stored runs that have no data

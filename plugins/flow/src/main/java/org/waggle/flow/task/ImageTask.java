@@ -4,7 +4,7 @@ import java.util.Map;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.spi.Task;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.RowTask;
 import org.waggle.flow.image.Image;
 import org.waggle.flow.image.ImageSources;
 

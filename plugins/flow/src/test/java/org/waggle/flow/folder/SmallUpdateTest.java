@@ -23,8 +23,8 @@ import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.loaded.TensorRows;
 import org.waggle.executor.engine.loaded.TorchModule;
 import org.waggle.executor.model.Model;
-import org.waggle.executor.policy.RandomAdapter;
-import org.waggle.executor.policy.WeightPieces;
+import org.waggle.executor.model.policy.RandomAdapter;
+import org.waggle.executor.model.policy.WeightPieces;
 import org.waggle.flow.policy.DiffusionShape;
 import org.waggle.flow.schedule.Vectors;
 

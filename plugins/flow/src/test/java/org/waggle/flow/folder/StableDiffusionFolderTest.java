@@ -23,7 +23,7 @@ import org.waggle.executor.model.ModelChoice;
 import org.waggle.executor.model.ModelSource;
 import org.waggle.executor.model.QuantizedModels;
 import org.waggle.executor.model.RunFolders;
-import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.flow.policy.DiffusionShape;
 import org.waggle.flow.schedule.Level;
 import org.waggle.flow.schedule.Scheduler;

@@ -16,8 +16,8 @@ import org.waggle.executor.model.Model;
 import org.waggle.executor.model.ModelFolder;
 import org.waggle.executor.model.ModelSource;
 import org.waggle.executor.model.export.FrozenFiles;
+import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.storage.StoredWeights;
-import org.waggle.executor.policy.ModelSpec;
 
 /** A Stable Diffusion folder with up-to-date configurations, for tests to edit. */
 record TinyPipeline(Path root) {

@@ -12,7 +12,7 @@ import java.net.http.HttpRequest;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.waggle.common.failure.OneLine;
-import org.waggle.executor.http.Service;
+import org.waggle.executor.call.http.Service;
 
 /** A session on a Streamable HTTP server. */
 final class HttpConnection implements Connection {

@@ -12,7 +12,7 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Episode;
 import org.waggle.common.spi.Resource;
-import org.waggle.executor.http.Service;
+import org.waggle.executor.call.http.Service;
 import org.waggle.remote.ServerFailures;
 
 /** The tools of a Model Context Protocol server, over stdio or Streamable HTTP. */

@@ -22,7 +22,7 @@ import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.ResourceFiles;
 import org.waggle.common.storage.Json;
-import org.waggle.executor.guard.Background;
+import org.waggle.executor.call.guard.Background;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 

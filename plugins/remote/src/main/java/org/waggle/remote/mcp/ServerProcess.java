@@ -17,8 +17,8 @@ import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.UserEnvironment;
-import org.waggle.executor.guard.Background;
-import org.waggle.executor.http.Service;
+import org.waggle.executor.call.guard.Background;
+import org.waggle.executor.call.http.Service;
 
 /** A child process that reads and writes lines. It and its descendants end with {@link #close}, or with the JVM. */
 final class ServerProcess implements AutoCloseable {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
-import org.waggle.executor.http.Service;
+import org.waggle.executor.call.http.Service;
 
 /** Collects a WebSocket's messages, within limits. It keeps reading while the policy generates, to answer pings. */
 final class Inbox implements WebSocket.Listener {

@@ -15,8 +15,8 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Episode;
-import org.waggle.executor.http.Service;
-import org.waggle.executor.tokenizer.ReservedExtra;
+import org.waggle.executor.call.http.Service;
+import org.waggle.executor.text.tokenizer.ReservedExtra;
 import org.waggle.remote.ServerFailures;
 
 /** An environment on an OpenEnv server. Each episode is one WebSocket session, since HTTP steps keep no state. */

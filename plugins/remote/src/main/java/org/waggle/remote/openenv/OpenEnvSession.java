@@ -18,8 +18,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Json;
-import org.waggle.executor.guard.Background;
-import org.waggle.executor.http.Service;
+import org.waggle.executor.call.guard.Background;
+import org.waggle.executor.call.http.Service;
 
 /** A WebSocket to an OpenEnv server, which keeps one environment instance for it. Requests go one at a time. */
 final class OpenEnvSession implements AutoCloseable {

@@ -18,7 +18,7 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.data.ToolCall;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.spi.Episode;
-import org.waggle.executor.guard.Background;
+import org.waggle.executor.call.guard.Background;
 import org.waggle.remote.PythonServer;
 import org.waggle.remote.ServerFailures;
 

@@ -27,8 +27,8 @@ import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Episode;
 import org.waggle.executor.ShortLimit;
-import org.waggle.executor.guard.Background;
-import org.waggle.executor.tokenizer.ReservedExtra;
+import org.waggle.executor.call.guard.Background;
+import org.waggle.executor.text.tokenizer.ReservedExtra;
 import org.waggle.remote.PythonServer;
 import org.waggle.remote.ServerFailures;
 

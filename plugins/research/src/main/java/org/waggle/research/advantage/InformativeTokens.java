@@ -7,7 +7,7 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.spi.AdvantageEstimator;
 import org.waggle.common.spi.Batch;
 import org.waggle.common.spi.StepContext;
-import org.waggle.executor.advantage.EstimatorWrapper;
+import org.waggle.executor.learn.advantage.EstimatorWrapper;
 
 /**
  * Wraps an estimator and trains only on the step's selected tokens with the highest |A| H, where A is the advantage and

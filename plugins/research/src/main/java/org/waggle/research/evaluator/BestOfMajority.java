@@ -19,9 +19,9 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.failure.Check;
-import org.waggle.executor.evaluator.AnswerPattern;
-import org.waggle.executor.evaluator.AtKEvaluator;
-import org.waggle.executor.evaluator.ChannelEvaluator;
+import org.waggle.executor.score.evaluator.AnswerPattern;
+import org.waggle.executor.score.evaluator.AtKEvaluator;
+import org.waggle.executor.score.evaluator.ChannelEvaluator;
 
 /**
  * Reports pass@k for three ways to select k answers from N completions. Let π(a) be the fraction of completions with

@@ -15,8 +15,8 @@ import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
-import org.waggle.executor.evaluator.ChannelEvaluator;
-import org.waggle.executor.evaluator.Greedy;
+import org.waggle.executor.score.evaluator.ChannelEvaluator;
+import org.waggle.executor.score.evaluator.Greedy;
 
 /**
  * Detects test set contamination by greedily continuing a prefix of each question. A model that has memorized the

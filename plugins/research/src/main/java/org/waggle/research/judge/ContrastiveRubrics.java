@@ -22,12 +22,12 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
 import org.waggle.executor.prompt.Transcript;
-import org.waggle.executor.reward.judge.GenerationResponse;
-import org.waggle.executor.reward.judge.JudgeReward;
-import org.waggle.executor.reward.judge.JudgeWrapper;
-import org.waggle.executor.reward.judge.TextGenerator;
-import org.waggle.executor.task.PromptTemplate;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.PromptTemplate;
+import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.score.reward.judge.GenerationResponse;
+import org.waggle.executor.score.reward.judge.JudgeReward;
+import org.waggle.executor.score.reward.judge.JudgeWrapper;
+import org.waggle.executor.score.reward.judge.TextGenerator;
 
 /**
  * Contrastive rubric generation with the preference-label consistency filter (OpenRubrics, arXiv:2510.07743). The judge

@@ -12,7 +12,7 @@ import org.waggle.common.data.Group;
 import org.waggle.common.data.Remark;
 import org.waggle.common.data.Scores;
 import org.waggle.common.spi.Component.Activity;
-import org.waggle.executor.reward.judge.TextGenerator;
+import org.waggle.executor.score.reward.judge.TextGenerator;
 
 /**
  * A response of an LLM judge as a training example. Rewards store them in {@code extra['critiques']} of the rollouts

@@ -18,13 +18,13 @@ import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
-import org.waggle.executor.reward.judge.GenerationRequest;
-import org.waggle.executor.reward.judge.GenerationResponse;
-import org.waggle.executor.reward.judge.JudgeReward;
-import org.waggle.executor.reward.judge.JudgeWrapper;
-import org.waggle.executor.reward.judge.TextGenerator;
-import org.waggle.executor.task.Labels;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.Labels;
+import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.score.reward.judge.GenerationRequest;
+import org.waggle.executor.score.reward.judge.GenerationResponse;
+import org.waggle.executor.score.reward.judge.JudgeReward;
+import org.waggle.executor.score.reward.judge.JudgeWrapper;
+import org.waggle.executor.score.reward.judge.TextGenerator;
 
 /**
  * Rejection sampling of an LLM judge's critiques on labelled data. The score is the fraction of the sampled critiques

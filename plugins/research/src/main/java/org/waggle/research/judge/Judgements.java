@@ -18,9 +18,9 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Task;
-import org.waggle.executor.gradient.ReasoningSteps;
-import org.waggle.executor.reward.judge.JudgeReward;
-import org.waggle.executor.task.DerivedTask;
+import org.waggle.executor.learn.gradient.ReasoningSteps;
+import org.waggle.executor.prompt.task.DerivedTask;
+import org.waggle.executor.score.reward.judge.JudgeReward;
 
 /**
  * Turns labelled completions into training problems for an LLM judge, or for a policy that also judges. The prompt is

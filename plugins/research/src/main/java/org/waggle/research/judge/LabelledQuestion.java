@@ -7,10 +7,10 @@ import org.waggle.common.data.Preference;
 import org.waggle.common.data.Problem;
 import org.waggle.common.failure.RunException;
 import org.waggle.executor.prompt.Transcript;
-import org.waggle.executor.reward.judge.GenerationResponse;
-import org.waggle.executor.reward.judge.JudgeReward;
-import org.waggle.executor.reward.judge.VerdictLine;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.score.reward.judge.GenerationResponse;
+import org.waggle.executor.score.reward.judge.JudgeReward;
+import org.waggle.executor.score.reward.judge.VerdictLine;
 
 /**
  * A judge's prompt about completions whose correct verdict is known.

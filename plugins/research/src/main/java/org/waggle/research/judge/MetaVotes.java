@@ -20,9 +20,9 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
-import org.waggle.executor.reward.judge.JudgeReward;
-import org.waggle.executor.reward.judge.JudgeWrapper;
-import org.waggle.executor.reward.judge.Vote;
+import org.waggle.executor.score.reward.judge.JudgeReward;
+import org.waggle.executor.score.reward.judge.JudgeWrapper;
+import org.waggle.executor.score.reward.judge.Vote;
 
 /**
  * Voting guided by a meta reward model (DeepSeek-GRM, arXiv:2504.02495). Of the n readable votes on the same

@@ -19,13 +19,13 @@ import org.waggle.common.data.Scores;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
-import org.waggle.executor.reward.judge.GenerationRequest;
-import org.waggle.executor.reward.judge.GenerationResponse;
-import org.waggle.executor.reward.judge.JudgeReasoning;
-import org.waggle.executor.reward.judge.JudgeReward;
-import org.waggle.executor.reward.judge.JudgeWrapper;
-import org.waggle.executor.reward.judge.TextGenerator;
-import org.waggle.executor.reward.judge.VerdictForm;
+import org.waggle.executor.score.reward.judge.GenerationRequest;
+import org.waggle.executor.score.reward.judge.GenerationResponse;
+import org.waggle.executor.score.reward.judge.JudgeReasoning;
+import org.waggle.executor.score.reward.judge.JudgeReward;
+import org.waggle.executor.score.reward.judge.JudgeWrapper;
+import org.waggle.executor.score.reward.judge.TextGenerator;
+import org.waggle.executor.score.reward.judge.VerdictForm;
 
 /**
  * A generative process reward model (SPARK, arXiv:2512.03244): one response checks and labels every step, and ends with

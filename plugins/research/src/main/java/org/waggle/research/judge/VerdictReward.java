@@ -11,9 +11,9 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.CompletionVerifier;
 import org.waggle.common.spi.Verifier.UnfinishedReasoning;
-import org.waggle.executor.reward.judge.GenerationResponse;
-import org.waggle.executor.reward.judge.VerdictForm;
-import org.waggle.executor.reward.judge.VerdictLine;
+import org.waggle.executor.score.reward.judge.GenerationResponse;
+import org.waggle.executor.score.reward.judge.VerdictForm;
+import org.waggle.executor.score.reward.judge.VerdictLine;
 
 /**
  * Scores 1 if an LLM judge's verdict matches the ground truth. When it judges several completions, only the ranking

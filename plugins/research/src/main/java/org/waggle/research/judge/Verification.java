@@ -6,9 +6,9 @@ import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.waggle.executor.reward.judge.GenerationResponse;
-import org.waggle.executor.reward.judge.VerdictForm;
-import org.waggle.executor.reward.judge.VerdictLine;
+import org.waggle.executor.score.reward.judge.GenerationResponse;
+import org.waggle.executor.score.reward.judge.VerdictForm;
+import org.waggle.executor.score.reward.judge.VerdictLine;
 
 /**
  * A response that labels each step of a completion and ends with a verdict on the whole.

@@ -9,9 +9,9 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.spi.ItemLoss;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.TokenArrays;
-import org.waggle.executor.objective.Aggregation;
-import org.waggle.executor.objective.EntropyTerm;
-import org.waggle.executor.objective.ObjectiveWrapper;
+import org.waggle.executor.learn.objective.Aggregation;
+import org.waggle.executor.learn.objective.EntropyTerm;
+import org.waggle.executor.learn.objective.ObjectiveWrapper;
 
 /**
  * Adds an entropy bonus for the tokens whose update would reduce entropy most: likely tokens with a positive advantage,

@@ -14,9 +14,9 @@ import org.waggle.common.spi.ItemLoss;
 import org.waggle.common.spi.ItemLoss.Derivatives;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.TokenArrays;
-import org.waggle.executor.objective.BradleyTerry;
-import org.waggle.executor.objective.Logistic;
-import org.waggle.executor.objective.ObjectiveWrapper;
+import org.waggle.executor.learn.objective.BradleyTerry;
+import org.waggle.executor.learn.objective.Logistic;
+import org.waggle.executor.learn.objective.ObjectiveWrapper;
 
 /**
  * Adds SimCSE's contrastive loss to a reward model's, as in Secrets of RLHF II (arXiv:2401.06080), so that the chosen

@@ -6,8 +6,8 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.TokenArrays;
-import org.waggle.executor.objective.Aggregation;
-import org.waggle.executor.objective.SequenceObjective;
+import org.waggle.executor.learn.objective.Aggregation;
+import org.waggle.executor.learn.objective.SequenceObjective;
 
 /**
  * SFT on the tokens whose negative log-likelihood is highest relative to their entropy. Averages -logp over the top

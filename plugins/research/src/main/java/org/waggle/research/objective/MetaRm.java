@@ -12,9 +12,9 @@ import org.waggle.common.spi.ItemLoss;
 import org.waggle.common.spi.ItemLoss.Derivatives;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.TokenArrays;
-import org.waggle.executor.objective.BradleyTerry;
-import org.waggle.executor.objective.Logistic;
-import org.waggle.executor.objective.ObjectiveWrapper;
+import org.waggle.executor.learn.objective.BradleyTerry;
+import org.waggle.executor.learn.objective.Logistic;
+import org.waggle.executor.learn.objective.ObjectiveWrapper;
 
 /**
  * MetaRM, from Secrets of RLHF II (arXiv:2401.06080): trains a reward model on labelled pairs so that it also separates

@@ -3,8 +3,8 @@ package org.waggle.research.objective;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
-import org.waggle.executor.objective.PairObjective;
-import org.waggle.executor.objective.PairSide;
+import org.waggle.executor.learn.objective.PairObjective;
+import org.waggle.executor.learn.objective.PairSide;
 
 /**
  * Raises the chosen completion's likelihood and lowers the rejected one's, without a reference policy:

@@ -11,8 +11,8 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.ItemLoss;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.TokenArrays;
-import org.waggle.executor.objective.Dpo;
-import org.waggle.executor.objective.PairSide;
+import org.waggle.executor.learn.objective.Dpo;
+import org.waggle.executor.learn.objective.PairSide;
 
 /**
  * DPO that encourages exploration by making the policy's typical completion less likely:

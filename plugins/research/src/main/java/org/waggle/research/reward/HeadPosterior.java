@@ -7,7 +7,7 @@ import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.waggle.common.data.Seed;
-import org.waggle.executor.objective.Logistic;
+import org.waggle.executor.learn.objective.Logistic;
 
 /**
  * PR-LSVI's Gaussian posterior (arXiv:2310.14554) over a linear correction θ to a reward model. A comparison has the

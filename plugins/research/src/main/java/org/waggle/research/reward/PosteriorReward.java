@@ -24,11 +24,11 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.LearnedReward;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
-import org.waggle.executor.inference.JudgeModel;
-import org.waggle.executor.inference.ModelJudge;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.reward.model.ModelReward;
-import org.waggle.executor.reward.model.ModelReward.Embedded;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.rollout.inference.JudgeModel;
+import org.waggle.executor.rollout.inference.ModelJudge;
+import org.waggle.executor.score.reward.model.ModelReward;
+import org.waggle.executor.score.reward.model.ModelReward.Embedded;
 import org.waggle.research.reward.HeadPosterior.Comparison;
 
 /**

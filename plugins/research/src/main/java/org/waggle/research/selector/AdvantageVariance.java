@@ -12,7 +12,7 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Selector;
 import org.waggle.common.spi.StepContext;
-import org.waggle.executor.advantage.GroupMean;
+import org.waggle.executor.learn.advantage.GroupMean;
 
 /**
  * Selects the n of the batch's m completions that maximize advantage variance; the fraction n / m follows a linear

@@ -2,7 +2,7 @@ package org.waggle.research.task;
 
 import java.math.BigInteger;
 import org.waggle.common.data.Seed;
-import org.waggle.executor.task.Permutation;
+import org.waggle.executor.prompt.task.Permutation;
 
 /**
  * Enumerates expressions with a given number of operations. The numbering has no gaps, and no two numbers give the same

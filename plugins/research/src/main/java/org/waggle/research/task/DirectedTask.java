@@ -13,10 +13,10 @@ import org.waggle.common.data.Split;
 import org.waggle.common.failure.Check;
 import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Task;
-import org.waggle.executor.task.DerivedTask;
-import org.waggle.executor.task.PromptTemplate;
-import org.waggle.executor.task.Rephrased;
-import org.waggle.executor.task.TaskWrapper;
+import org.waggle.executor.prompt.task.DerivedTask;
+import org.waggle.executor.prompt.task.PromptTemplate;
+import org.waggle.executor.prompt.task.Rephrased;
+import org.waggle.executor.prompt.task.TaskWrapper;
 import org.waggle.research.composer.DirectionalSum;
 
 /**

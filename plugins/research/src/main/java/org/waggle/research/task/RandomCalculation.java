@@ -10,10 +10,10 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Task;
-import org.waggle.executor.task.Epochs;
-import org.waggle.executor.task.Indices;
-import org.waggle.executor.task.Permutation;
-import org.waggle.executor.task.PromptTemplate;
+import org.waggle.executor.prompt.task.Epochs;
+import org.waggle.executor.prompt.task.Indices;
+import org.waggle.executor.prompt.task.Permutation;
+import org.waggle.executor.prompt.task.PromptTemplate;
 
 /**
  * Freshly generated arithmetic expressions over integers from 0 to 100 and their fractions, squares and cubes: the

@@ -12,8 +12,8 @@ import org.waggle.common.spi.AdvantageEstimator;
 import org.waggle.common.spi.StepContext;
 import org.waggle.executor.Examples;
 import org.waggle.executor.LocalBatch;
-import org.waggle.executor.advantage.GroupMean;
-import org.waggle.executor.advantage.GroupMean.Deviation;
+import org.waggle.executor.learn.advantage.GroupMean;
+import org.waggle.executor.learn.advantage.GroupMean.Deviation;
 
 class InformativeTokensTest {
     private static final GroupMean CENTRED = new GroupMean(Deviation.NONE, 1e-4);

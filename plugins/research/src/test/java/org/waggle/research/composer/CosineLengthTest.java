@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.Scores;
 import org.waggle.executor.Examples;
-import org.waggle.executor.composer.WeightedSum;
+import org.waggle.executor.score.composer.WeightedSum;
 
 class CosineLengthTest {
     private static final WeightedSum SUM = new WeightedSum(Map.of("met", 1.0));

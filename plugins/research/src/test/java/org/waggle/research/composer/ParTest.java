@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.Scores;
 import org.waggle.executor.Examples;
-import org.waggle.executor.composer.WeightedSum;
+import org.waggle.executor.score.composer.WeightedSum;
 
 class ParTest {
     private static final WeightedSum SUM = new WeightedSum(Map.of("judge", 1.0, "first", 1.0, "second", 0.0));

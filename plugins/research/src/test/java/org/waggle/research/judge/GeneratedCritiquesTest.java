@@ -28,8 +28,8 @@ import org.waggle.common.data.StopReason;
 import org.waggle.common.data.TokenTrace;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.StepContext;
-import org.waggle.executor.image.ProblemImages;
-import org.waggle.executor.reward.judge.ChatServer;
+import org.waggle.executor.prompt.image.ProblemImages;
+import org.waggle.executor.score.reward.judge.ChatServer;
 import org.waggle.research.Specs;
 
 /** The rewards that generate and filter an LLM judge's rubrics and critiques, with a scripted server. */

@@ -22,13 +22,13 @@ import org.waggle.common.data.Split;
 import org.waggle.common.recipe.Quantization;
 import org.waggle.common.recipe.TaskRecipe;
 import org.waggle.common.spi.Task;
-import org.waggle.executor.inference.Prompting;
-import org.waggle.executor.policy.SlotPlanner;
+import org.waggle.executor.model.policy.SlotPlanner;
 import org.waggle.executor.prompt.Prompts;
-import org.waggle.executor.reward.judge.JudgeReasoning;
-import org.waggle.executor.reward.judge.JudgeReward;
-import org.waggle.executor.reward.judge.VerdictForm;
-import org.waggle.executor.task.Addition;
+import org.waggle.executor.prompt.task.Addition;
+import org.waggle.executor.rollout.inference.Prompting;
+import org.waggle.executor.score.reward.judge.JudgeReasoning;
+import org.waggle.executor.score.reward.judge.JudgeReward;
+import org.waggle.executor.score.reward.judge.VerdictForm;
 import org.waggle.research.Specs;
 
 class JudgementsTest {

@@ -13,7 +13,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.StopReason;
 import org.waggle.common.data.TokenTrace;
 import org.waggle.common.spi.Verifier.UnfinishedReasoning;
-import org.waggle.executor.reward.judge.VerdictForm;
+import org.waggle.executor.score.reward.judge.VerdictForm;
 
 class VerdictRewardTest {
     private static double score(VerdictForm form, String answer, String text) {

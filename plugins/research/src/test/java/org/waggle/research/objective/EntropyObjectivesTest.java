@@ -3,8 +3,8 @@ package org.waggle.research.objective;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
-import static org.waggle.executor.objective.Aggregation.SEQUENCE_MEAN;
-import static org.waggle.executor.objective.Aggregation.TOKEN_MEAN;
+import static org.waggle.executor.learn.objective.Aggregation.SEQUENCE_MEAN;
+import static org.waggle.executor.learn.objective.Aggregation.TOKEN_MEAN;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -15,9 +15,9 @@ import org.waggle.common.spi.ItemLoss;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.TokenArrays;
 import org.waggle.executor.Examples;
-import org.waggle.executor.objective.CrossEntropy;
-import org.waggle.executor.objective.Dpo;
-import org.waggle.executor.objective.Raft;
+import org.waggle.executor.learn.objective.CrossEntropy;
+import org.waggle.executor.learn.objective.Dpo;
+import org.waggle.executor.learn.objective.Raft;
 
 class EntropyObjectivesTest {
     private static final float LN3 = (float) Math.log(3);

@@ -2,12 +2,12 @@ package org.waggle.research.objective;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.waggle.executor.objective.ExamplePairs.TWO_ITEMS;
-import static org.waggle.executor.objective.ExamplePairs.assertPair;
-import static org.waggle.executor.objective.ExamplePairs.item;
-import static org.waggle.executor.objective.ExamplePairs.loss;
-import static org.waggle.executor.objective.ExamplePairs.mean;
-import static org.waggle.executor.objective.ExamplePairs.side;
+import static org.waggle.executor.learn.objective.ExamplePairs.TWO_ITEMS;
+import static org.waggle.executor.learn.objective.ExamplePairs.assertPair;
+import static org.waggle.executor.learn.objective.ExamplePairs.item;
+import static org.waggle.executor.learn.objective.ExamplePairs.loss;
+import static org.waggle.executor.learn.objective.ExamplePairs.mean;
+import static org.waggle.executor.learn.objective.ExamplePairs.side;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -12,7 +12,7 @@ import org.waggle.common.data.TrainingItem;
 import org.waggle.common.spi.ItemLoss;
 import org.waggle.common.spi.TokenArrays;
 import org.waggle.executor.Examples;
-import org.waggle.executor.objective.Dpo;
+import org.waggle.executor.learn.objective.Dpo;
 
 class SelmTest {
     private static final BatchTotals TWO_ITEMS = new BatchTotals(2, 6, 6, 10);

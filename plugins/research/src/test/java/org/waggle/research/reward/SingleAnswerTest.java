@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.common.spi.Verifier.UnfinishedReasoning;
-import org.waggle.executor.reward.Judged;
+import org.waggle.executor.score.reward.Judged;
 
 class SingleAnswerTest {
     @ParameterizedTest

@@ -13,9 +13,9 @@ import org.waggle.common.data.Pick;
 import org.waggle.common.data.Seed;
 import org.waggle.common.spi.Selector;
 import org.waggle.executor.Examples;
-import org.waggle.executor.selector.AboveThreshold;
-import org.waggle.executor.selector.All;
-import org.waggle.executor.selector.BestAndWorst;
+import org.waggle.executor.learn.selector.AboveThreshold;
+import org.waggle.executor.learn.selector.All;
+import org.waggle.executor.learn.selector.BestAndWorst;
 
 class GroupSelectorsTest {
     /** Sample indices that a selector takes of one group. */

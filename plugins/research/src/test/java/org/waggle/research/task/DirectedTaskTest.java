@@ -18,7 +18,7 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
 import org.waggle.common.failure.RunException;
 import org.waggle.executor.Examples;
-import org.waggle.executor.task.Addition;
+import org.waggle.executor.prompt.task.Addition;
 import org.waggle.research.composer.DirectionalSum;
 
 class DirectedTaskTest {

@@ -11,7 +11,7 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.spi.DecodingSession;
 import org.waggle.common.spi.DecodingSession.Bias;
 import org.waggle.common.spi.DecodingSession.Candidates;
-import org.waggle.executor.sampler.SampledTokens;
+import org.waggle.executor.rollout.sampler.SampledTokens;
 
 /**
  * One sequence of a {@link Search}, in its own slot of the decoding batch. {@link #sample} and {@link #peek} only queue

@@ -14,7 +14,7 @@ import org.waggle.common.data.Origin;
 import org.waggle.common.spi.DecodingSession;
 import org.waggle.common.spi.Sampler.Request;
 import org.waggle.common.spi.Sampler.Rollout;
-import org.waggle.executor.sampler.SampledTokens;
+import org.waggle.executor.rollout.sampler.SampledTokens;
 
 /** The branches of one {@link Search}, with operations such as forking and scoring them. */
 public final class Branches {

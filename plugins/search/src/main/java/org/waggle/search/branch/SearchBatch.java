@@ -22,10 +22,10 @@ import org.waggle.common.spi.DecodingSession;
 import org.waggle.common.spi.DecodingSession.Bias;
 import org.waggle.common.spi.Sampler.Request;
 import org.waggle.common.spi.Sampler.Rollout;
-import org.waggle.executor.sampler.ContinuousBatch;
-import org.waggle.executor.sampler.SampledTokens;
-import org.waggle.executor.sampler.SlotPool;
-import org.waggle.executor.sampler.StopRule;
+import org.waggle.executor.rollout.sampler.ContinuousBatch;
+import org.waggle.executor.rollout.sampler.SampledTokens;
+import org.waggle.executor.rollout.sampler.SlotPool;
+import org.waggle.executor.rollout.sampler.StopRule;
 
 /**
  * Continuous batching of searches: a finished search frees its slots for a waiting search, and all sampling branches

@@ -13,7 +13,7 @@ import org.waggle.common.data.Softmax;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Sampler.Request;
 import org.waggle.common.spi.Sampler.Rollout;
-import org.waggle.executor.objective.Logistic;
+import org.waggle.executor.learn.objective.Logistic;
 import org.waggle.search.branch.Branch;
 import org.waggle.search.branch.Branches;
 import org.waggle.search.branch.Candidates;

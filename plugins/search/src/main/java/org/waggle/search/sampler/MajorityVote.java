@@ -11,7 +11,7 @@ import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Softmax;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Sampler.Rollout;
-import org.waggle.executor.evaluator.AnswerPattern;
+import org.waggle.executor.score.evaluator.AnswerPattern;
 
 /**
  * Self-consistency (arXiv:2203.11171): of n independent candidates, the first with the most frequent answer. A

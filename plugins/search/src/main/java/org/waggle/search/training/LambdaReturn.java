@@ -12,7 +12,7 @@ import org.waggle.common.spi.ItemLoss;
 import org.waggle.common.spi.ItemLoss.Derivatives;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.TokenArrays;
-import org.waggle.executor.objective.Logistic;
+import org.waggle.executor.learn.objective.Logistic;
 
 /**
  * Trains a value model by TD(λ), as in VAS (arXiv:2405.06639). With V = σ(value) after each token, and the completion's

@@ -17,8 +17,8 @@ import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Sampler;
-import org.waggle.executor.evaluator.ChannelEvaluator;
-import org.waggle.executor.evaluator.Greedy;
+import org.waggle.executor.score.evaluator.ChannelEvaluator;
+import org.waggle.executor.score.evaluator.Greedy;
 
 /**
  * Evaluates a sampler together with the policy. With r the index of a group's first correct completion, hit@k is 1[r

@@ -19,14 +19,14 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Quantization;
 import org.waggle.common.spi.Resource;
 import org.waggle.common.spi.StepContext;
-import org.waggle.executor.gradient.CompletionEncoder;
-import org.waggle.executor.gradient.SequenceValues;
-import org.waggle.executor.inference.JudgeModel;
-import org.waggle.executor.inference.ModelJudge;
-import org.waggle.executor.inference.Prompting;
-import org.waggle.executor.objective.Logistic;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.learn.gradient.CompletionEncoder;
+import org.waggle.executor.learn.gradient.SequenceValues;
+import org.waggle.executor.learn.objective.Logistic;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.OpenPolicy;
+import org.waggle.executor.rollout.inference.JudgeModel;
+import org.waggle.executor.rollout.inference.ModelJudge;
+import org.waggle.executor.rollout.inference.Prompting;
 
 /**
  * Scores a completion with a value model's output at its last token. Unlike for a reward model, no EOS token is

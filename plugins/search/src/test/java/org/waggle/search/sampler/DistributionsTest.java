@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.spi.Sampler;
-import org.waggle.executor.sampler.PlainSampler;
+import org.waggle.executor.rollout.sampler.PlainSampler;
 
 /** The samplers against distributions that are enumerated over three tokens. */
 class DistributionsTest {

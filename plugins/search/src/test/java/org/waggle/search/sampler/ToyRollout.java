@@ -23,7 +23,7 @@ import org.waggle.common.spi.DecodingSession.Draw;
 import org.waggle.common.spi.Generator;
 import org.waggle.common.spi.Sampler;
 import org.waggle.common.spi.Sampler.Request;
-import org.waggle.executor.sampler.ContinuousBatch;
+import org.waggle.executor.rollout.sampler.ContinuousBatch;
 
 /**
  * A policy over the letters a, b and c and an end token, whose distribution is known exactly, and a reward of its text.

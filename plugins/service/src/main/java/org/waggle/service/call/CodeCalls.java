@@ -1,9 +1,9 @@
 package org.waggle.service.call;
 
 import org.waggle.common.storage.FileBundle;
-import org.waggle.executor.python.FileReferences;
-import org.waggle.executor.python.PythonCode;
-import org.waggle.executor.python.PythonProcess;
+import org.waggle.executor.call.python.FileReferences;
+import org.waggle.executor.call.python.PythonCode;
+import org.waggle.executor.call.python.PythonProcess;
 
 /** Python code: Waggle's worker, and the user's own, which a Spark Connect client uploads. */
 record CodeCalls(Caller caller) {

@@ -26,7 +26,7 @@ import org.waggle.driver.observe.ObservedRun;
 import org.waggle.driver.spark.BrokenGpu;
 import org.waggle.driver.spark.LocalDisk;
 import org.waggle.driver.spark.SparkSessions;
-import org.waggle.executor.hub.ModelCache;
+import org.waggle.executor.host.hub.ModelCache;
 import org.waggle.service.page.ServerPage;
 import org.waggle.service.page.ServerToken;
 import org.waggle.service.run.RunService;

@@ -17,7 +17,7 @@ import org.waggle.driver.observe.status.RunCatalog;
 import org.waggle.driver.observe.status.RunState;
 import org.waggle.driver.observe.status.RunStatus;
 import org.waggle.driver.observe.status.Submission;
-import org.waggle.executor.guard.Background;
+import org.waggle.executor.call.guard.Background;
 import org.waggle.service.store.RunDirectory;
 import org.waggle.service.store.RunLog;
 

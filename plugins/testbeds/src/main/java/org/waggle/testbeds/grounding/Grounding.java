@@ -11,7 +11,7 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.CompletionVerifier;
 import org.waggle.common.spi.Verifier.UnfinishedReasoning;
-import org.waggle.executor.image.ImageGrid;
+import org.waggle.executor.prompt.image.ImageGrid;
 
 /**
  * Scores a completion's last bounding box, {@code left,top,right,bottom}, against the ground truth:

@@ -11,9 +11,9 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
 import org.waggle.common.failure.Check;
-import org.waggle.executor.image.ImageGrid;
-import org.waggle.executor.image.ProblemImages;
-import org.waggle.executor.task.PromptTemplate;
+import org.waggle.executor.prompt.image.ImageGrid;
+import org.waggle.executor.prompt.image.ProblemImages;
+import org.waggle.executor.prompt.task.PromptTemplate;
 import org.waggle.testbeds.SampledTask;
 
 /**

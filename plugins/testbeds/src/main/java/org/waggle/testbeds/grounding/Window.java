@@ -4,7 +4,7 @@ import java.math.BigInteger;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.waggle.common.data.Seed;
-import org.waggle.executor.task.Permutation;
+import org.waggle.executor.prompt.task.Permutation;
 
 /**
  * The layout of screenshots of one size: a title bar, and below it a grid of cells with at most one button each. The

@@ -17,7 +17,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.StepContext;
 import org.waggle.common.spi.Verifier;
 import org.waggle.common.spi.Verifier.UnfinishedReasoning;
-import org.waggle.executor.reward.FormatTags;
+import org.waggle.executor.score.reward.FormatTags;
 
 /**
  * Scores a completion's tool calls against the ground truth:

@@ -11,7 +11,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
 import org.waggle.common.failure.Check;
-import org.waggle.executor.task.PromptTemplate;
+import org.waggle.executor.prompt.task.PromptTemplate;
 import org.waggle.testbeds.SampledTask;
 import org.waggle.testbeds.tool.Tool.Wanted;
 

@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 import org.waggle.common.data.Problem;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Verifier.UnfinishedReasoning;
-import org.waggle.executor.image.ImageGrid;
-import org.waggle.executor.reward.Judged;
+import org.waggle.executor.prompt.image.ImageGrid;
+import org.waggle.executor.score.reward.Judged;
 
 class GroundingTest {
     private static final Grounding HIT = new Grounding(1, 0, 0, UnfinishedReasoning.ZERO, Grounding.Coordinates.MODEL);

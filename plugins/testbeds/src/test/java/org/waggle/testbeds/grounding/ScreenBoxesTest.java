@@ -9,7 +9,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
 import org.waggle.common.spi.Verifier.UnfinishedReasoning;
-import org.waggle.executor.reward.Judged;
+import org.waggle.executor.score.reward.Judged;
 
 class ScreenBoxesTest {
     private static final Seed SEED = new Seed(4);

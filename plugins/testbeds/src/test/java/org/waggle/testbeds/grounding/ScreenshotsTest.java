@@ -20,10 +20,10 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
 import org.waggle.common.spi.Verifier.UnfinishedReasoning;
-import org.waggle.executor.image.ImageFile;
-import org.waggle.executor.image.ImageGrid;
-import org.waggle.executor.image.ProblemImages;
-import org.waggle.executor.reward.Judged;
+import org.waggle.executor.prompt.image.ImageFile;
+import org.waggle.executor.prompt.image.ImageGrid;
+import org.waggle.executor.prompt.image.ProblemImages;
+import org.waggle.executor.score.reward.Judged;
 import org.waggle.testbeds.grounding.Screenshots.Question;
 
 class ScreenshotsTest {

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.waggle.common.data.Problem;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Verifier.UnfinishedReasoning;
-import org.waggle.executor.reward.Judged;
+import org.waggle.executor.score.reward.Judged;
 
 class InstructionFollowingTest {
     private static double score(boolean partialCredit, String constraints, String reply) {

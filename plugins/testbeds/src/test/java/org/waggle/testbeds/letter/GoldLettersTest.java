@@ -8,7 +8,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.Problem;
 import org.waggle.common.failure.RunException;
-import org.waggle.executor.reward.Judged;
+import org.waggle.executor.score.reward.Judged;
 
 class GoldLettersTest {
     private static double score(String pairs, String reply) {

@@ -18,7 +18,7 @@ import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.failure.Secrets;
 import org.waggle.common.storage.JarText;
-import org.waggle.executor.hub.HubEnvironment;
+import org.waggle.executor.host.hub.HubEnvironment;
 
 /** A Python process that runs {@code wandb_client.py}. Each call and each reply is a line of JSON. */
 final class Client implements AutoCloseable {

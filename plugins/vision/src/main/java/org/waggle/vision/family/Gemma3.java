@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import org.waggle.common.architecture.ConfigNode;
 import org.waggle.common.architecture.Weight.Role;
-import org.waggle.executor.image.Vision;
+import org.waggle.executor.prompt.image.Vision;
 import org.waggle.vision.image.Resampling;
 import org.waggle.vision.image.Size;
 import org.waggle.vision.processor.FixedSize;

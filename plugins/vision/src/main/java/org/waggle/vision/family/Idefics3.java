@@ -2,7 +2,7 @@ package org.waggle.vision.family;
 
 import java.util.Map;
 import org.waggle.common.architecture.ConfigNode;
-import org.waggle.executor.image.Vision;
+import org.waggle.executor.prompt.image.Vision;
 import org.waggle.vision.image.Resampling;
 import org.waggle.vision.processor.ModelFiles;
 import org.waggle.vision.processor.Normalization;

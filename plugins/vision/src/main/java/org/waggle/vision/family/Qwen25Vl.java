@@ -5,7 +5,7 @@ import static org.waggle.vision.tower.QwenEncoder.PREFIX;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.waggle.executor.image.Vision;
+import org.waggle.executor.prompt.image.Vision;
 import org.waggle.vision.image.Size;
 import org.waggle.vision.processor.ModelFiles;
 import org.waggle.vision.tower.Declaration;

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.waggle.common.architecture.ConfigNode;
 import org.waggle.common.architecture.Weight.Role;
-import org.waggle.executor.image.Vision;
+import org.waggle.executor.prompt.image.Vision;
 import org.waggle.vision.image.Size;
 import org.waggle.vision.processor.ModelFiles;
 import org.waggle.vision.tower.Declaration;

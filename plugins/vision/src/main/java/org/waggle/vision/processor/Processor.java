@@ -2,7 +2,7 @@ package org.waggle.vision.processor;
 
 import java.util.List;
 import org.waggle.common.architecture.ConfigNode;
-import org.waggle.executor.image.Vision;
+import org.waggle.executor.prompt.image.Vision;
 import org.waggle.vision.image.Resampling;
 import org.waggle.vision.image.RgbImage;
 import org.waggle.vision.image.Size;

@@ -7,7 +7,7 @@ import org.waggle.executor.engine.AdapterLayout;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.SavedModules;
 import org.waggle.executor.engine.TextShape;
-import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.model.policy.ModelSpec;
 
 /**
  * The sizes of what a text model's adapter needs besides its factors.

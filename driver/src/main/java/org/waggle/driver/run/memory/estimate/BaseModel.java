@@ -3,10 +3,10 @@ package org.waggle.driver.run.memory.estimate;
 import java.util.OptionalInt;
 import org.waggle.common.weights.Dtype;
 import org.waggle.executor.model.Model;
+import org.waggle.executor.model.policy.InitialWeights;
+import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.storage.AbsentWeights;
 import org.waggle.executor.model.storage.StoredWeights;
-import org.waggle.executor.policy.InitialWeights;
-import org.waggle.executor.policy.ModelSpec;
 
 /**
  * A model's shape, and the facts about its base weights that memory planning needs.

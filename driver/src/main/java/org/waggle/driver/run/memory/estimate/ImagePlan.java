@@ -18,20 +18,20 @@ import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Task;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.snapshot.SnapshotTask;
-import org.waggle.executor.guard.Guarded;
-import org.waggle.executor.image.ImageProcessor;
-import org.waggle.executor.image.ProblemImages;
-import org.waggle.executor.image.Vision;
-import org.waggle.executor.inference.LoadedModel;
-import org.waggle.executor.inference.ReferenceModel;
+import org.waggle.executor.call.guard.Guarded;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.Models;
-import org.waggle.executor.policy.ImageTower;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.TokenizerCache;
-import org.waggle.executor.reward.judge.JudgeReward;
-import org.waggle.executor.task.DerivedTask;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.model.policy.ImageTower;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.TokenizerCache;
+import org.waggle.executor.prompt.image.ImageProcessor;
+import org.waggle.executor.prompt.image.ProblemImages;
+import org.waggle.executor.prompt.image.Vision;
+import org.waggle.executor.prompt.task.DerivedTask;
+import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.rollout.inference.LoadedModel;
+import org.waggle.executor.rollout.inference.ReferenceModel;
+import org.waggle.executor.score.reward.judge.JudgeReward;
 
 /**
  * Validates that everything which gets a recipe's images, in prompts or as outputs, can read them, and finds the vision

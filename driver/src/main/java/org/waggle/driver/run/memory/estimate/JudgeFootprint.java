@@ -16,11 +16,11 @@ import org.waggle.driver.run.memory.estimate.MemoryPart.Owner;
 import org.waggle.driver.run.memory.estimate.MemoryPart.When;
 import org.waggle.executor.engine.Activations;
 import org.waggle.executor.engine.GpuMemory;
-import org.waggle.executor.inference.JudgeModel;
-import org.waggle.executor.inference.LoadedModel;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.SlotPlanner;
-import org.waggle.executor.reward.judge.JudgeReward;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.SlotPlanner;
+import org.waggle.executor.rollout.inference.JudgeModel;
+import org.waggle.executor.rollout.inference.LoadedModel;
+import org.waggle.executor.score.reward.judge.JudgeReward;
 
 /**
  * The memory, in bytes, and the context that one reward model or local LLM judge needs.

@@ -20,13 +20,13 @@ import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
 import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.report.health.SharedHeads;
-import org.waggle.executor.inference.ComponentModels;
-import org.waggle.executor.inference.JudgeModel;
-import org.waggle.executor.inference.LoadedModel;
-import org.waggle.executor.inference.ModelJudge;
 import org.waggle.executor.model.Models;
 import org.waggle.executor.model.QuantizedModels;
-import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.rollout.inference.ComponentModels;
+import org.waggle.executor.rollout.inference.JudgeModel;
+import org.waggle.executor.rollout.inference.LoadedModel;
+import org.waggle.executor.rollout.inference.ModelJudge;
 
 /**
  * Validates and plans the memory of a run's auxiliary models: reward models, local LLM judges and other models that

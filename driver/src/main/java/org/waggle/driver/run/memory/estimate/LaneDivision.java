@@ -8,7 +8,7 @@ import org.waggle.driver.train.phase.Reinforcement;
 import org.waggle.executor.engine.ModelPart;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.TextShape;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.prompt.task.RowTask;
 
 /** Describes how a gradient lane divides a trained model among its GPUs. */
 public record LaneDivision(MemoryPlan plan) {

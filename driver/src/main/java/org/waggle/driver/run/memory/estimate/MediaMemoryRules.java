@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Optional;
 import org.waggle.common.data.Precision;
 import org.waggle.common.recipe.Offload;
-import org.waggle.executor.policy.MediaShape;
-import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.model.policy.MediaShape;
+import org.waggle.executor.model.policy.ModelSpec;
 
 /** The memory rules for a media model, which keeps all its weights and activations on the device. */
 record MediaMemoryRules(MediaShape shape) implements MemoryRules {

@@ -27,11 +27,11 @@ import org.waggle.executor.engine.Activations;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.GpuMemory;
 import org.waggle.executor.engine.KvCache;
-import org.waggle.executor.gradient.Pipeline;
-import org.waggle.executor.objective.UnpairedObjective;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.task.DerivedTask;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.learn.gradient.Pipeline;
+import org.waggle.executor.learn.objective.UnpairedObjective;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.prompt.task.DerivedTask;
+import org.waggle.executor.prompt.task.RowTask;
 
 /**
  * Estimates one trained model's memory use from its shape and its part of the recipe.

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import org.waggle.common.data.Precision;
 import org.waggle.common.recipe.Offload;
-import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.model.policy.ModelSpec;
 
 /** The parts of a {@link MemoryPlan} in which text and media models differ. */
 sealed interface MemoryRules permits TextMemoryRules, MediaMemoryRules {

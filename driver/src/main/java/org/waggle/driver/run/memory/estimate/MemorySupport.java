@@ -7,7 +7,7 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.model.Models;
-import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.model.policy.ModelSpec;
 
 /** Checks which models support {@code engine.offload} and {@code engine.gpus-per-lane}. */
 public final class MemorySupport {

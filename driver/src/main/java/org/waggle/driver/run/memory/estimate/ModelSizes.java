@@ -20,8 +20,8 @@ import org.waggle.executor.engine.GpuMemory;
 import org.waggle.executor.engine.ModelPart;
 import org.waggle.executor.engine.ParameterLayout;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
-import org.waggle.executor.gradient.Pipeline;
-import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.learn.gradient.Pipeline;
+import org.waggle.executor.model.policy.ModelSpec;
 
 /**
  * A model's parameter counts for the memory plan. They are computed once, because fitting a run tries many settings.

@@ -9,9 +9,9 @@ import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Evaluator;
 import org.waggle.driver.train.phase.FirstProblems;
 import org.waggle.executor.model.Model;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.task.DerivedTask;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.prompt.task.DerivedTask;
+import org.waggle.executor.prompt.task.RowTask;
 
 /**
  * A trained model, with the facts from files that its memory plan needs.

@@ -6,8 +6,8 @@ import org.waggle.common.recipe.Offload;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.executor.engine.Activations;
 import org.waggle.executor.engine.GpuMemory;
-import org.waggle.executor.gradient.Pipeline;
-import org.waggle.executor.inference.InferenceModel;
+import org.waggle.executor.learn.gradient.Pipeline;
+import org.waggle.executor.rollout.inference.InferenceModel;
 
 /**
  * The memory of a reference that is a model of its own, such as a teacher.

@@ -7,10 +7,10 @@ import org.waggle.common.recipe.DeferredRecipeError;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
-import org.waggle.executor.inference.ReferenceModel;
 import org.waggle.executor.model.Models;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.task.RowTask;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.rollout.inference.ReferenceModel;
 
 /**
  * Validates the references that are models of their own, such as teachers, and reads them for the memory plan.

@@ -22,7 +22,7 @@ import org.waggle.driver.run.memory.estimate.MemoryPart.When;
 import org.waggle.executor.engine.ActivationReuse;
 import org.waggle.executor.engine.ActivationReuse.Extent;
 import org.waggle.executor.engine.KvCache;
-import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.model.policy.ModelSpec;
 
 /**
  * Estimates the memory use of a whole recipe. Model files are read once, so that other settings can be tried cheaply.

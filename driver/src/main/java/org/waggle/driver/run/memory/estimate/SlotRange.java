@@ -6,8 +6,8 @@ import java.util.stream.Stream;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Sampler;
 import org.waggle.driver.train.phase.Reinforcement;
-import org.waggle.executor.policy.SlotPlanner;
-import org.waggle.executor.sampler.PlainSampler;
+import org.waggle.executor.model.policy.SlotPlanner;
+import org.waggle.executor.rollout.sampler.PlainSampler;
 
 /**
  * The useful range of {@code engine.slots}, the generation batch size. The minimum fits the recipe's widest decoding

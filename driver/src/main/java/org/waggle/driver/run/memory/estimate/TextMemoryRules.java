@@ -11,8 +11,8 @@ import org.waggle.executor.engine.Activations;
 import org.waggle.executor.engine.GpuMemory;
 import org.waggle.executor.engine.KvCache;
 import org.waggle.executor.engine.TextShape;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.SlotPlanner;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.SlotPlanner;
 
 /** The memory rules for a text model, which has a KV cache and a head, and whose adapters share one frozen base. */
 record TextMemoryRules(TextShape shape) implements MemoryRules {

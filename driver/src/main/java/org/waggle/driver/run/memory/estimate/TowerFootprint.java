@@ -7,8 +7,8 @@ import java.util.stream.Stream;
 import org.waggle.common.data.Precision;
 import org.waggle.driver.run.memory.estimate.MemoryPart.Owner;
 import org.waggle.driver.run.memory.estimate.MemoryPart.When;
-import org.waggle.executor.policy.ImageTower;
-import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.model.policy.ImageTower;
+import org.waggle.executor.model.policy.TokenizerCache;
 
 /**
  * The memory of a model's vision tower.

@@ -9,7 +9,7 @@ import org.waggle.common.recipe.Offload;
 import org.waggle.driver.run.memory.estimate.MemoryPart.Owner;
 import org.waggle.driver.run.memory.estimate.MemoryPart.When;
 import org.waggle.executor.engine.FourBitMatrix;
-import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.model.policy.ModelSpec;
 
 /** The memory of an open model's weights. */
 public record WeightMemory(BaseModel base, Precision precision, Offload offload, Device device) {

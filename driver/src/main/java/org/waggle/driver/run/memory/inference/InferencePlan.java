@@ -19,12 +19,12 @@ import org.waggle.driver.run.memory.estimate.JudgeFootprint;
 import org.waggle.driver.run.memory.estimate.MemoryPart;
 import org.waggle.driver.run.memory.estimate.WeightMemory;
 import org.waggle.executor.engine.runtime.OutOfMemory;
-import org.waggle.executor.inference.ComponentModels;
-import org.waggle.executor.inference.InferenceModel;
-import org.waggle.executor.inference.LoadedModel;
-import org.waggle.executor.policy.GpuShare;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.SlotPlanner;
+import org.waggle.executor.model.policy.GpuShare;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.SlotPlanner;
+import org.waggle.executor.rollout.inference.ComponentModels;
+import org.waggle.executor.rollout.inference.InferenceModel;
+import org.waggle.executor.rollout.inference.LoadedModel;
 
 /**
  * Divides a GPU among the tasks that run a model outside training: what the weights leave is shared equally.

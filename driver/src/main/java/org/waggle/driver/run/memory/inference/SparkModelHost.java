@@ -15,12 +15,12 @@ import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.SessionTag;
 import org.waggle.driver.spark.TaskGpus;
 import org.waggle.driver.spark.files.HubEndpoint;
-import org.waggle.executor.hub.ExecutorSnapshots;
-import org.waggle.executor.hub.HubId;
+import org.waggle.executor.host.hub.ExecutorSnapshots;
+import org.waggle.executor.host.hub.HubId;
 import org.waggle.executor.model.DriverSnapshots;
+import org.waggle.executor.model.policy.GpuShare;
+import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.storage.ModelHost;
-import org.waggle.executor.policy.GpuShare;
-import org.waggle.executor.policy.ModelSpec;
 
 /**
  * Supplies the file systems and the device for loading models. Under Spark, these are the session's file systems and

@@ -4,7 +4,7 @@ import java.util.Locale;
 import java.util.OptionalInt;
 import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.executor.engine.ComputeSettings;
-import org.waggle.executor.policy.Modality;
+import org.waggle.executor.model.policy.Modality;
 
 /**
  * Tests whether sampling is batch-invariant, meaning that a sequence's log-probabilities do not depend on its batch.

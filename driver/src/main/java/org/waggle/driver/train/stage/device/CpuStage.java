@@ -10,7 +10,7 @@ import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.train.context.RunContext;
 import org.waggle.executor.engine.runtime.CpuKernels;
 import org.waggle.executor.engine.runtime.Libtorch;
-import org.waggle.executor.policy.Modality;
+import org.waggle.executor.model.policy.Modality;
 
 /** Notes what a CPU lacks for a run: bfloat16 instructions, the CPU kernels or batch-invariant sampling. */
 public final class CpuStage {

@@ -25,7 +25,7 @@ import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.train.context.RunContext;
 import org.waggle.executor.engine.runtime.Libtorch;
 import org.waggle.executor.engine.runtime.UnusedGpu;
-import org.waggle.executor.natives.CudaDriver;
+import org.waggle.executor.host.natives.CudaDriver;
 
 /** Detects the GPUs, if any, that Spark tasks use. */
 public final class GpuStage {

@@ -22,12 +22,12 @@ import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.spark.state.Policies;
 import org.waggle.driver.train.context.RunContext;
 import org.waggle.driver.train.stage.RolloutStage;
-import org.waggle.executor.gradient.TeacherComparison;
-import org.waggle.executor.inference.ReferenceModel;
-import org.waggle.executor.policy.SlotPlanner;
+import org.waggle.executor.learn.gradient.TeacherComparison;
+import org.waggle.executor.model.policy.SlotPlanner;
 import org.waggle.executor.rollout.RolloutRequest;
 import org.waggle.executor.rollout.RolloutWorker;
-import org.waggle.executor.sampler.PlainSampler;
+import org.waggle.executor.rollout.inference.ReferenceModel;
+import org.waggle.executor.rollout.sampler.PlainSampler;
 
 /**
  * Computes the validation loss of a phase that distills: the divergence per token from the teacher, on one completion

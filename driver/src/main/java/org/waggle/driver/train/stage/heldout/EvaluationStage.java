@@ -26,22 +26,22 @@ import org.waggle.driver.spark.state.Policies;
 import org.waggle.driver.train.context.RunContext;
 import org.waggle.driver.train.stage.Batches;
 import org.waggle.driver.train.stage.RolloutStage;
-import org.waggle.executor.environment.PythonEnvironment;
-import org.waggle.executor.evaluator.EvaluatorTask;
-import org.waggle.executor.guard.Guarded;
-import org.waggle.executor.inference.EpisodeRunner;
+import org.waggle.executor.call.guard.Guarded;
 import org.waggle.executor.model.Model;
-import org.waggle.executor.policy.SlotPlanner;
+import org.waggle.executor.model.policy.SlotPlanner;
+import org.waggle.executor.prompt.task.HeldOutSets;
 import org.waggle.executor.rollout.GroupSampler;
 import org.waggle.executor.rollout.RolloutRequest;
 import org.waggle.executor.rollout.RolloutWorker;
 import org.waggle.executor.rollout.SingleTurns;
-import org.waggle.executor.sampler.PlainSampler;
+import org.waggle.executor.rollout.inference.EpisodeRunner;
+import org.waggle.executor.rollout.sampler.PlainSampler;
 import org.waggle.executor.score.ChannelWorker;
 import org.waggle.executor.score.EvaluationWorker;
 import org.waggle.executor.score.EvaluationWorker.Measured;
 import org.waggle.executor.score.ScoreWorker;
-import org.waggle.executor.task.HeldOutSets;
+import org.waggle.executor.score.environment.PythonEnvironment;
+import org.waggle.executor.score.evaluator.EvaluatorTask;
 
 /**
  * Samples completions for held-out problems as in training, and scores them on the executors. Only metrics reach the

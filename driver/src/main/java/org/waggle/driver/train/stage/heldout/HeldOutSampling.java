@@ -10,7 +10,7 @@ import org.waggle.driver.spark.state.Policies;
 import org.waggle.driver.train.context.RunContext;
 import org.waggle.driver.train.stage.PublishStage;
 import org.waggle.driver.train.stage.RolloutStage;
-import org.waggle.executor.gradient.TrainerScores;
+import org.waggle.executor.learn.gradient.TrainerScores;
 import org.waggle.executor.rollout.RolloutRequest;
 import org.waggle.executor.rollout.RolloutWorker;
 

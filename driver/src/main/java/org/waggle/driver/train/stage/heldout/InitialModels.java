@@ -15,12 +15,12 @@ import org.waggle.driver.train.context.RunContext;
 import org.waggle.driver.train.stage.LaneReference;
 import org.waggle.driver.train.stage.RolloutStage;
 import org.waggle.executor.engine.ComputeSettings;
-import org.waggle.executor.gradient.InitialLogProbs;
+import org.waggle.executor.learn.gradient.InitialLogProbs;
 import org.waggle.executor.model.Model;
-import org.waggle.executor.policy.OpenPolicy;
-import org.waggle.executor.policy.PolicyCache;
-import org.waggle.executor.policy.PolicyKey;
-import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.model.policy.OpenPolicy;
+import org.waggle.executor.model.policy.PolicyCache;
+import org.waggle.executor.model.policy.PolicyKey;
+import org.waggle.executor.model.policy.TokenizerCache;
 
 /**
  * Scores evaluation samples under each node's initial model. Executors load that model from its source, so it is not

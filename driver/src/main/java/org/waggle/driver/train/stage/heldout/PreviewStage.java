@@ -21,13 +21,13 @@ import org.waggle.driver.spark.state.Policies;
 import org.waggle.driver.train.context.RunContext;
 import org.waggle.driver.train.stage.Batches;
 import org.waggle.driver.train.stage.RolloutStage;
-import org.waggle.executor.guard.Guarded;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.call.guard.Guarded;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.rollout.ContextLengthCheck;
 import org.waggle.executor.rollout.RolloutRequest;
 import org.waggle.executor.rollout.RolloutWorker;
-import org.waggle.executor.sampler.PlainSampler;
+import org.waggle.executor.rollout.sampler.PlainSampler;
 
 /** Completes the first held-out prompts greedily, for the report. It calls no reward, so it can't affect training. */
 public final class PreviewStage {

@@ -10,9 +10,9 @@ import org.waggle.driver.train.context.RunContext;
 import org.waggle.driver.train.stage.PolicyGather;
 import org.waggle.driver.train.stage.PublishStage;
 import org.waggle.executor.engine.ComputeSettings;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.vllm.QuantizationProbe;
-import org.waggle.executor.vllm.VersionProbe;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.rollout.vllm.QuantizationProbe;
+import org.waggle.executor.rollout.vllm.VersionProbe;
 
 /** Verifies the vLLM servers before the first step of a run that evaluates on them or has a quantized base. */
 record ServerCheckStage(RunContext context) {

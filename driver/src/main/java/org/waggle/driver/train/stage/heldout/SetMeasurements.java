@@ -8,7 +8,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.waggle.common.recipe.NamedSets;
 import org.waggle.common.spi.Task;
-import org.waggle.executor.task.HeldOutSets;
+import org.waggle.executor.prompt.task.HeldOutSets;
 
 /** Measures each held-out set of a task, and adds their unweighted mean under the metric's plain name. */
 public final class SetMeasurements {

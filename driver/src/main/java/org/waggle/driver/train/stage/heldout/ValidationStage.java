@@ -19,11 +19,11 @@ import org.waggle.driver.spark.state.WeightShard;
 import org.waggle.driver.train.context.RunContext;
 import org.waggle.driver.train.stage.LaneReference;
 import org.waggle.driver.train.stage.PolicyGather;
-import org.waggle.executor.gradient.GradientWorker;
-import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.call.guard.Guarded;
+import org.waggle.executor.learn.gradient.GradientWorker;
 import org.waggle.executor.model.Model;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.OpenPolicy;
 
 /**
  * Computes an objective on held-out examples, without gradients. Each lane takes a range of consecutive batches, and

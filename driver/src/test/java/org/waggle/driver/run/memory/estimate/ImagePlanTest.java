@@ -32,13 +32,13 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.recipe.ShippedRecipe;
 import org.waggle.executor.engine.loaded.ModuleDefinition;
 import org.waggle.executor.engine.loaded.TensorRows;
-import org.waggle.executor.image.ImageGrid;
-import org.waggle.executor.image.ImageProcessor;
-import org.waggle.executor.image.ProblemImages;
-import org.waggle.executor.image.Vision;
-import org.waggle.executor.image.VisionPlugin;
 import org.waggle.executor.model.ModelFolder;
 import org.waggle.executor.model.Models;
+import org.waggle.executor.prompt.image.ImageGrid;
+import org.waggle.executor.prompt.image.ImageProcessor;
+import org.waggle.executor.prompt.image.ProblemImages;
+import org.waggle.executor.prompt.image.Vision;
+import org.waggle.executor.prompt.image.VisionPlugin;
 
 @Tag("slow")
 class ImagePlanTest {

@@ -19,7 +19,7 @@ import org.waggle.driver.run.memory.PlacedRun;
 import org.waggle.executor.engine.Activations;
 import org.waggle.executor.engine.runtime.CpuArithmetic;
 import org.waggle.executor.model.Models;
-import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.model.policy.ModelSpec;
 
 /** What {@code check} says of memory, for the small model of the arithmetic recipe. */
 @Tag("slow")

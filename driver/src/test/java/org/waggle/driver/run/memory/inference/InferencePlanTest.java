@@ -17,12 +17,12 @@ import org.waggle.driver.run.memory.PlacedRun;
 import org.waggle.driver.spark.GpuSize;
 import org.waggle.driver.spark.TaskGpus;
 import org.waggle.executor.engine.ModelShape;
-import org.waggle.executor.inference.InferenceModel;
-import org.waggle.executor.inference.ModelLoader;
 import org.waggle.executor.model.ModelChoice;
-import org.waggle.executor.policy.SlotPlanner;
-import org.waggle.executor.policy.SlotPlanner.Demand;
-import org.waggle.executor.policy.SlotPlanner.Workload;
+import org.waggle.executor.model.policy.SlotPlanner;
+import org.waggle.executor.model.policy.SlotPlanner.Demand;
+import org.waggle.executor.model.policy.SlotPlanner.Workload;
+import org.waggle.executor.rollout.inference.InferenceModel;
+import org.waggle.executor.rollout.inference.ModelLoader;
 
 class InferencePlanTest {
     private static final long GIB = 1L << 30;

@@ -10,9 +10,9 @@ import org.waggle.common.recipe.GradientCheckpointing;
 import org.waggle.common.recipe.GradientTransport;
 import org.waggle.common.recipe.Offload;
 import org.waggle.common.recipe.PlacementRecipe;
-import org.waggle.executor.architecture.LlamaConfig;
 import org.waggle.executor.engine.TextShape;
-import org.waggle.executor.policy.DummyModel;
+import org.waggle.executor.model.architecture.LlamaConfig;
+import org.waggle.executor.model.policy.DummyModel;
 
 /** What a person is told of sampling. */
 class BatchInvarianceStageTest {

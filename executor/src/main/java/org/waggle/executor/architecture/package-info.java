@@ -1,5 +1,0 @@
-/** The built-in model families. Each maps a {@code config.json} to a model, and refuses what it does not implement. */
-@NullMarked
-package org.waggle.executor.architecture;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Finds PyTorch's CUDA libraries and the CUDA graph extension on this machine. */
-@NullMarked
-package org.waggle.executor.cuda;
-
-import org.jspecify.annotations.NullMarked;

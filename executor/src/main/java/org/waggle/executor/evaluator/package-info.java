@@ -1,5 +1,0 @@
-/** Built-in measurements on held-out problems. */
-@NullMarked
-package org.waggle.executor.evaluator;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Calls a recipe's components with timeouts, and attributes failures to them by name. */
-@NullMarked
-package org.waggle.executor.guard;
-
-import org.jspecify.annotations.NullMarked;

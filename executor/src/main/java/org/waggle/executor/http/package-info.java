@@ -1,5 +1,0 @@
-/** The client for JSON over HTTP, with retries and size limits. */
-@NullMarked
-package org.waggle.executor.http;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Hugging Face Hub ids, the local cache, downloads by {@code huggingface_hub}, and the executors' copies. */
-@NullMarked
-package org.waggle.executor.hub;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Opens models for inference: for commands, reward models, local LLM judges and DataFrames. */
-@NullMarked
-package org.waggle.executor.inference;
-
-import org.jspecify.annotations.NullMarked;

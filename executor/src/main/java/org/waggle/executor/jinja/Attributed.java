@@ -1,7 +1,0 @@
-package org.waggle.executor.jinja;
-
-/** A value with attributes of its own, such as a loop. */
-interface Attributed {
-    /** Returns the named attribute, or {@link Undefined}. */
-    Object attribute(String name);
-}

@@ -1,7 +1,0 @@
-package org.waggle.executor.jinja;
-
-/** A value that can be called: a function, a bound method or a macro. */
-@FunctionalInterface
-interface Callable {
-    Object call(Arguments arguments);
-}

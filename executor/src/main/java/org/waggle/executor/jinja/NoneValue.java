@@ -1,6 +1,0 @@
-package org.waggle.executor.jinja;
-
-/** Python's {@code None}. */
-enum NoneValue {
-    NONE
-}

@@ -1,8 +1,0 @@
-/**
- * A sandboxed interpreter for the subset of Jinja that chat templates use, with Python's value semantics. A template
- * cannot reach any Java object, file or clock that is not passed to it, and its resource use is bounded.
- */
-@NullMarked
-package org.waggle.executor.jinja;
-
-import org.jspecify.annotations.NullMarked;

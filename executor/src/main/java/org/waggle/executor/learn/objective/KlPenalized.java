@@ -1,0 +1,26 @@
+package org.waggle.executor.learn.objective;
+
+import org.waggle.common.data.Default;
+import org.waggle.common.data.Doc;
+import org.waggle.common.spi.Objective;
+
+/** An objective with an optional {@link KlPenalty}, which is all that it needs a reference policy for. */
+interface KlPenalized extends Objective {
+    double klCoefficient();
+
+    boolean klBiasCorrection();
+
+    @Default("k3")
+    @Doc(
+            "Estimator of the KL penalty, with d = logp - reference logp: k3 is exp(-d) + d - 1 (GRPO), and k2 is d^2 / 2.")
+    KlEstimator klEstimator();
+
+    default KlPenalty penalty() {
+        return new KlPenalty(klCoefficient(), klBiasCorrection(), klEstimator());
+    }
+
+    @Override
+    default boolean usesReference() {
+        return penalty().isUsed();
+    }
+}

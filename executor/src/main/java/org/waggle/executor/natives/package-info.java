@@ -1,5 +1,0 @@
-/** Setup shared by the native libraries that Waggle loads through DJL. */
-@NullMarked
-package org.waggle.executor.natives;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-package org.waggle.executor.reward.external;
-
-import java.io.Serializable;
-import org.waggle.executor.python.WorkerProgram;
-
-/** The user's code, as a job hands it to an {@link AdaptedPython} for its {@link PythonAdapter}. */
-public record PythonProgram(WorkerProgram worker) implements Serializable {}

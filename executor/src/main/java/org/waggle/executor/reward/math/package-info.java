@@ -1,5 +1,0 @@
-/** Extracts math answers from text, parses them and compares them by value. */
-@NullMarked
-package org.waggle.executor.reward.math;
-
-import org.jspecify.annotations.NullMarked;

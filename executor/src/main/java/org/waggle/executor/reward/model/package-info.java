@@ -1,5 +1,0 @@
-/** Reward models: classifiers that score completions or their steps. */
-@NullMarked
-package org.waggle.executor.reward.model;
-
-import org.jspecify.annotations.NullMarked;

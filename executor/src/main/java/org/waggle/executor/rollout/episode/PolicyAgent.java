@@ -1,0 +1,129 @@
+package org.waggle.executor.rollout.episode;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.data.Action;
+import org.waggle.common.data.Chat;
+import org.waggle.common.data.Completion;
+import org.waggle.common.data.Observation;
+import org.waggle.common.data.Problem;
+import org.waggle.common.data.SamplingSettings;
+import org.waggle.common.data.Seed;
+import org.waggle.common.episode.Trajectory;
+import org.waggle.common.recipe.EpisodeRecipe;
+import org.waggle.common.spi.Episode;
+import org.waggle.common.spi.Generator;
+import org.waggle.executor.call.guard.Background;
+import org.waggle.executor.prompt.EpisodeFormat;
+
+/** The policy in one episode. It blocks while a turn is sampled, and keeps its decoding slot until it is closed. */
+final class PolicyAgent implements Agent, AutoCloseable {
+    private final EpisodeBatch batch;
+    private final Problem problem;
+    private final EpisodeRecipe limits;
+    private final SamplingSettings settings;
+    private final Seed seed;
+    private final List<SampledTurn> turns = new ArrayList<>();
+    private int[] prompt = {};
+    private int length;
+    private @Nullable EpisodeFormat format;
+    private Generator.@Nullable Sequence sequence;
+
+    /**
+     * The tokens of one sampled turn.
+     *
+     * @param bridge the tokens inserted between the previous turn and this one, such as observations
+     */
+    record SampledTurn(int[] bridge, Completion sampled) {}
+
+    /** An agent whose token t of turn k is drawn with {@code seed.at("turn").at(k).at(t)}. */
+    PolicyAgent(EpisodeBatch batch, Problem problem, EpisodeRecipe limits, SamplingSettings settings, Seed seed) {
+        this.batch = batch;
+        this.problem = problem;
+        this.limits = limits;
+        this.settings = settings;
+        this.seed = seed;
+    }
+
+    @Override
+    public void start(Episode episode, Chat opening) {
+        format = new EpisodeFormat(batch.prompts(), opening, problem);
+        prompt = format.prompt();
+        sequence = batch.open(prompt);
+    }
+
+    @Override
+    public Optional<Action> act(List<Observation> observations) {
+        int[] bridge = turns.isEmpty() ? new int[0] : bridge(observations);
+        int room = settings.maxTokens() - length - bridge.length;
+        if (room < 1) {
+            return Optional.empty();
+        }
+        CompletableFuture<Completion> turn = new CompletableFuture<>();
+        Objects.requireNonNull(sequence)
+                .next(bridge, within(room), seed.at("turn").at(turns.size()), turn::complete);
+        batch.arrived();
+        Completion sampled = Background.await(turn);
+        turns.add(new SampledTurn(bridge, sampled));
+        length += bridge.length + sampled.length();
+        Action action = format().action(sampled.tokens(), sampled.text());
+        return Optional.of(limits.malformedCalls().applied(action, sampled.text()));
+    }
+
+    private int[] bridge(List<Observation> observations) {
+        int[] previous = turns.get(turns.size() - 1).sampled().tokens();
+        return format().bridge(observations, format().hasEnded(previous));
+    }
+
+    private SamplingSettings within(int room) {
+        int tokens = limits.maxTurnTokens() > 0 ? Math.min(room, limits.maxTurnTokens()) : room;
+        return new SamplingSettings(
+                settings.temperature(),
+                settings.topK(),
+                settings.topP(),
+                settings.minP(),
+                Math.min(settings.minTokens(), tokens),
+                tokens,
+                settings.stop());
+    }
+
+    @Override
+    public Trajectory.End limit() {
+        return Trajectory.End.MAX_TOKENS;
+    }
+
+    @Override
+    public Observation truncated(Observation observation) {
+        return format().truncated(observation, limits.maxObservationTokens());
+    }
+
+    private EpisodeFormat format() {
+        return Objects.requireNonNull(format);
+    }
+
+    boolean hasEscapedControlTokens() {
+        return format().hasEscapedControlTokens();
+    }
+
+    int[] prompt() {
+        return prompt;
+    }
+
+    List<SampledTurn> turns() {
+        return turns;
+    }
+
+    @Override
+    public void close() {
+        if (turns.isEmpty()) {
+            batch.arrived();
+        }
+        if (sequence != null) {
+            sequence.close();
+        }
+    }
+}

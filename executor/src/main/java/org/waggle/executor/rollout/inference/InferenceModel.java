@@ -1,0 +1,151 @@
+package org.waggle.executor.rollout.inference;
+
+import java.io.Serializable;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.data.Precision;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.Offload;
+import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.common.recipe.Quantization;
+import org.waggle.common.recipe.resolve.CompletionLimits;
+import org.waggle.common.recipe.resolve.StoredPrompts;
+import org.waggle.executor.engine.Activations;
+import org.waggle.executor.engine.ComputeSettings;
+import org.waggle.executor.engine.config.ClassifierConfig;
+import org.waggle.executor.model.Model;
+import org.waggle.executor.model.QuantizedModels;
+import org.waggle.executor.model.SavedSettings;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.OpenPolicy;
+
+/**
+ * A model that is ready to be opened for inference, in this process or on an executor.
+ *
+ * @param model its files and prompt settings
+ * @param precision type of its weights and activations
+ * @param columns the columns of its training data by role; empty if they are unknown
+ * @param limits where its completions ended in training; null if that is unknown
+ */
+public record InferenceModel(
+        Model model,
+        Precision precision,
+        Map<String, String> columns,
+        @Nullable CompletionLimits limits) implements Serializable {
+    /** Tokens whose logits are held at once. */
+    public static final int HEAD_CHUNK_TOKENS = 1024;
+
+    /** Creates a model whose limits in training are unknown. */
+    public InferenceModel(Model model, Precision precision, Map<String, String> columns) {
+        this(model, precision, columns, null);
+    }
+
+    /** Saves the columns and the limits of training with an export. */
+    public void saveTraining(SavedSettings settings) {
+        settings.saveFiles(trainingFiles());
+    }
+
+    /**
+     * Returns the files, by name, of the settings that a checkpoint takes from its run: columns, limits and precision.
+     */
+    public Map<String, String> settingsFiles() {
+        Map<String, String> files = trainingFiles();
+        files.put(SavedSettings.PRECISION_FILE, precision.name().toLowerCase(Locale.ROOT));
+        return files;
+    }
+
+    private Map<String, String> trainingFiles() {
+        Map<String, String> files = new TreeMap<>();
+        if (!columns.isEmpty()) {
+            files.put(SavedSettings.COLUMNS_FILE, StoredPrompts.writeColumns(columns));
+        }
+        Optional.ofNullable(limits).ifPresent(known -> files.put(SavedSettings.LIMITS_FILE, known.write()));
+        return files;
+    }
+
+    /** Returns whether this is a reward model with one output, or with an ensemble of heads. */
+    public boolean hasSingleScore() {
+        return spec().isClassifier()
+                && (spec().text().values() == 1
+                        || ClassifierConfig.of(spec().files()).isEnsemble());
+    }
+
+    /** Returns the model's shape, files and prompt settings. */
+    public ModelSpec spec() {
+        return model.spec();
+    }
+
+    /** Overrides the precision. */
+    public InferenceModel in(Precision other) {
+        return new InferenceModel(model, other, columns, limits);
+    }
+
+    /** Returns a copy with another quantization; AUTO keeps the current quantization. */
+    public InferenceModel in(Quantization other) {
+        return new InferenceModel(QuantizedModels.of(model, other), precision, columns, limits);
+    }
+
+    /** Passes text prompts to the model without a chat template. */
+    public InferenceModel plain() {
+        return with(new PromptRecipe.Plain());
+    }
+
+    /** Overrides the prompt format. */
+    public InferenceModel with(PromptRecipe prompts) {
+        return new InferenceModel(model.with(prompts), precision, columns, limits);
+    }
+
+    /**
+     * Renders text prompts with the chat template, keeping the saved settings that are not overridden.
+     *
+     * @param system system message; empty keeps the saved one
+     * @param variables template variables, each as JSON
+     */
+    public InferenceModel chat(String system, Map<String, String> variables) {
+        PromptRecipe.Chat saved =
+                spec().prompts() instanceof PromptRecipe.Chat chat ? chat : new PromptRecipe.Chat("", Map.of());
+        Map<String, String> merged = new TreeMap<>(saved.variables());
+        merged.putAll(variables);
+        return new InferenceModel(
+                model.with(
+                        new PromptRecipe.Chat(system.isEmpty() ? saved.system() : system, merged, saved.toolFormat())),
+                precision,
+                columns,
+                limits);
+    }
+
+    /**
+     * Validates that the model has an LM head.
+     *
+     * @throws RunException for a classifier or a media model
+     */
+    public void requireLanguageModel() {
+        spec().requireDecoder();
+        if (!spec().text().hasLmHead()) {
+            throw RunException.input(
+                    "Cannot generate with this model: it is a reward model with no LM head (score with:"
+                            + " waggle reward '{type: model, model: …}')");
+        }
+    }
+
+    /**
+     * Loads the weights. The caller closes the result; tasks use {@link SharedModels} instead.
+     *
+     * @param gpu index of the GPU; empty for the CPU
+     * @param threads CPU threads of one call
+     */
+    public OpenPolicy open(OptionalInt gpu, int threads) {
+        return open(gpu.stream().boxed().toList(), threads);
+    }
+
+    /** Like {@link #open(OptionalInt, int)}. A model that is divided among several GPUs can only score. */
+    OpenPolicy open(List<Integer> gpus, int threads) {
+        return model.open(new ComputeSettings(
+                gpus, threads, threads, HEAD_CHUNK_TOKENS, Activations.KEPT, precision, Offload.NONE, true));
+    }
+}

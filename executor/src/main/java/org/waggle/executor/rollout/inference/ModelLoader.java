@@ -1,0 +1,81 @@
+package org.waggle.executor.rollout.inference;
+
+import java.util.List;
+import org.apache.hadoop.fs.Path;
+import org.waggle.common.data.Precision;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.ModelRecipe;
+import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.resolve.RecipeReader;
+import org.waggle.common.spi.ComponentRegistry;
+import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.Warning;
+import org.waggle.executor.engine.config.ClassifierConfig;
+import org.waggle.executor.model.Model;
+import org.waggle.executor.model.ModelChoice;
+import org.waggle.executor.model.ModelFolder;
+import org.waggle.executor.model.ModelSource;
+import org.waggle.executor.model.RunFolders;
+import org.waggle.executor.model.SavedSettings;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.prompt.image.ProcessorEdits;
+
+/**
+ * Finds models for inference, with the prompt settings and the precision that they were trained with.
+ *
+ * @param storage Hadoop's file systems
+ */
+public record ModelLoader(Storage storage) {
+    /**
+     * Reads and validates a model without loading its weights.
+     *
+     * @param source a run, a series, a hub id, or the folder of a model or an adapter
+     * @throws RunException if it is missing or damaged
+     */
+    public InferenceModel read(String source, ModelChoice choice) {
+        ModelFolder found = new RunFolders(storage).modelFolder(source, choice);
+        Path folder = found.folder();
+        Model model = found.model(folder.getName(), new PromptRecipe.Plain());
+        if (model.spec().isBaseEncoder()) {
+            throw RunException.input(
+                    "Cannot use %s: model_type %s is an encoder, which cannot generate text, and its config.json names no ForSequenceClassification class (train a head in a reward-model or verifier phase)",
+                    source, ClassifierConfig.of(model.spec().files()).modelType());
+        }
+        SavedSettings saved = new SavedSettings(storage, folder);
+        ModelSpec spec = model.spec().with(saved.prompts(model.spec()));
+        // A run logged the hints about its own model when it began.
+        ModelSource named = ModelSource.resolve(storage, source);
+        List<Warning> hints =
+                folder.equals(named.path()) ? named.withUnreadParts(model).hints() : List.of();
+        return new InferenceModel(
+                new Model(spec, model.weights(), model.base(), hints),
+                precision(source),
+                saved.columns(),
+                new SavedLimits(storage, folder).read().orElse(null));
+    }
+
+    /** Reads a model for a recipe's evaluators, with that recipe's prompt settings and image sizes. */
+    public Model readFor(Recipe recipe, String source, ModelChoice choice) {
+        Model model = read(source, choice).model();
+        ModelRecipe settings = recipe.trained(model.spec().name());
+        ModelSpec spec = model.spec().with(settings.prompts());
+        if (settings instanceof ModelRecipe.Pretrained pretrained) {
+            spec = spec.with(spec.adapter(), ProcessorEdits.applied(spec.files(), pretrained.images()));
+        }
+        return new Model(spec, model.weights(), model.base(), model.hints());
+    }
+
+    /** Returns the precision of a run's recipe, else the one saved in a model's folder, else float32. */
+    public Precision precision(String source) {
+        RunFolders runs = new RunFolders(storage);
+        return runs.isRun(source)
+                ? new RecipeReader(new ComponentRegistry())
+                        .engine(source + "/recipe.yaml", runs.publicRecipe(source))
+                        .precision()
+                : new SavedSettings(
+                                storage, ModelSource.resolve(storage, source).path())
+                        .precision()
+                        .orElse(Precision.FLOAT32);
+    }
+}

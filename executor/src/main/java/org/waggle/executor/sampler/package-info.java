@@ -1,5 +1,0 @@
-/** Samplers and the scheduling of their decoding. */
-@NullMarked
-package org.waggle.executor.sampler;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,95 @@
+package org.waggle.executor.score.evaluator;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.data.Problem;
+import org.waggle.common.data.SamplingSettings;
+import org.waggle.common.data.ScoredGroup;
+import org.waggle.common.data.Split;
+import org.waggle.common.spi.Evaluator;
+import org.waggle.common.spi.Sampler;
+import org.waggle.common.spi.Task;
+
+/**
+ * Runs several evaluators on the same completions, for {@code evaluate --task}. If the task holds nothing out, it takes
+ * the training problems.
+ *
+ * @param evaluators at least one, all with the same problems, sample count and sampling settings
+ * @param sampler the sampler to evaluate with; null for plain sampling
+ */
+public record CombinedEvaluator(
+        List<Evaluator> evaluators, @Nullable Sampler sampler) implements Evaluator {
+    public CombinedEvaluator {
+        evaluators = List.copyOf(evaluators);
+    }
+
+    @Override
+    public int problems() {
+        return evaluators.get(0).problems();
+    }
+
+    @Override
+    public Split split(Task task) {
+        return splitOf(task);
+    }
+
+    /** Returns the held-out split, or the training split if nothing is held out. */
+    public static Split splitOf(Task task) {
+        return task.size(Split.HELD_OUT) > 0 ? Split.HELD_OUT : Split.TRAIN;
+    }
+
+    @Override
+    public Optional<Sampler> search() {
+        return Optional.ofNullable(sampler);
+    }
+
+    @Override
+    public int samples() {
+        return evaluators.get(0).samples();
+    }
+
+    @Override
+    public SamplingSettings sampling() {
+        return evaluators.get(0).sampling();
+    }
+
+    @Override
+    public Problem asked(Problem problem) {
+        return evaluators.get(0).asked(problem);
+    }
+
+    @Override
+    public SortedSet<String> metrics() {
+        return evaluators.stream()
+                .flatMap(evaluator -> evaluator.metrics().stream())
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    @Override
+    public SortedMap<String, Double> measure(ScoredGroup group) {
+        SortedMap<String, Double> all = new TreeMap<>();
+        evaluators.forEach(evaluator -> all.putAll(evaluator.measure(group)));
+        return all;
+    }
+
+    @Override
+    public boolean readsChannel(String name) {
+        return evaluators.stream().anyMatch(evaluator -> evaluator.readsChannel(name));
+    }
+
+    @Override
+    public String objection(Collection<String> channels) {
+        return evaluators.stream()
+                .map(evaluator -> evaluator.objection(channels))
+                .filter(error -> !error.isEmpty())
+                .findFirst()
+                .orElse("");
+    }
+}

@@ -1,0 +1,104 @@
+package org.waggle.executor.score.reward;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.re2j.Pattern;
+import com.networknt.schema.JsonSchema;
+import com.networknt.schema.JsonSchemaException;
+import com.networknt.schema.JsonSchemaFactory;
+import com.networknt.schema.SchemaLocation;
+import com.networknt.schema.SchemaValidatorsConfig;
+import com.networknt.schema.SpecVersion;
+import com.networknt.schema.SpecVersionDetector;
+import com.networknt.schema.regex.RegularExpression;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.waggle.common.data.Completion;
+import org.waggle.common.data.Default;
+import org.waggle.common.data.Doc;
+import org.waggle.common.data.Problem;
+import org.waggle.common.failure.Check;
+import org.waggle.common.spi.CompletionVerifier;
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
+
+/** 1 if the completion is one JSON value that a JSON Schema (draft 2020-12) allows, else 0. */
+@Doc("Returns 1 if the completion is one JSON value that matches the schema, ignoring surrounding"
+        + " whitespace, else 0.")
+public record JsonSchemaMatch(
+        @Doc("JSON Schema (draft 2020-12) as a string. References must be internal; patterns use RE2 syntax.")
+        String schema,
+
+        @Default("zero") @Doc(UnfinishedReasoning.DOC) UnfinishedReasoning unfinishedReasoning)
+        implements CompletionVerifier {
+    private static final ObjectMapper MAPPER =
+            new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+
+    /** Compiled schemas, cached per JVM. */
+    private static final Map<String, JsonSchema> COMPILED = new ConcurrentHashMap<>();
+
+    /** Compiles the schema, to reject an invalid one early. */
+    public JsonSchemaMatch {
+        try {
+            COMPILED.put(schema, compiled(schema));
+        } catch (JsonProcessingException e) {
+            Check.that(false, "schema", schema, "must be JSON: " + e.getOriginalMessage());
+        } catch (JsonSchemaException | com.google.re2j.PatternSyntaxException e) {
+            Check.that(false, "schema", schema, "must be a JSON Schema: " + e.getMessage());
+        }
+    }
+
+    private static JsonSchema compiled(String schema) throws JsonProcessingException {
+        JsonNode node = MAPPER.readTree(schema);
+        Check.that(node.isObject(), "schema", schema, "must be a JSON object");
+        SpecVersion.VersionFlag version =
+                SpecVersionDetector.detectOptionalVersion(node, false).orElse(SpecVersion.VersionFlag.V202012);
+        JsonSchemaFactory.getInstance(version).getSchema(SchemaLocation.of(version.getId())).validate(node).stream()
+                .findFirst()
+                .ifPresent(wrong -> Check.that(false, "schema", schema, "must be a JSON Schema: " + wrong));
+        // Load no external schemas: recipes are self-contained and make no hidden requests.
+        JsonSchemaFactory factory = JsonSchemaFactory.getInstance(
+                SpecVersion.VersionFlag.V202012,
+                builder -> builder.schemaLoaders(loaders -> loaders.values(java.util.List::clear)));
+        SchemaValidatorsConfig linearTime = SchemaValidatorsConfig.builder()
+                .regularExpressionFactory(JsonSchemaMatch::expression)
+                .build();
+        JsonSchema compiled = factory.getSchema(node, linearTime);
+        compiled.initializeValidators();
+        return compiled;
+    }
+
+    private static RegularExpression expression(String regex) {
+        Pattern pattern = Pattern.compile(regex);
+        return value -> pattern.matcher(value).find();
+    }
+
+    @Override
+    public Set<String> neededColumns(Set<String> columns) {
+        return Set.of();
+    }
+
+    @Override
+    public double verify(Problem problem, Completion completion) {
+        try {
+            JsonNode value = MAPPER.readTree(completion.text());
+            return !value.isMissingNode() && validator().validate(value).isEmpty() ? 1 : 0;
+        } catch (JsonProcessingException | ArithmeticException | NumberFormatException e) {
+            // Invalid JSON, or a number outside the validator's range.
+            return 0;
+        }
+    }
+
+    /** Returns the cached validator, compiling it if this JVM has not done so yet. */
+    private JsonSchema validator() {
+        return COMPILED.computeIfAbsent(schema, text -> {
+            try {
+                return compiled(text);
+            } catch (JsonProcessingException e) {
+                throw new IllegalStateException("Cannot read a schema that was read before", e);
+            }
+        });
+    }
+}

@@ -1,0 +1,133 @@
+package org.waggle.executor.score.reward;
+
+import java.math.BigDecimal;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.waggle.common.data.Completion;
+import org.waggle.common.data.Default;
+import org.waggle.common.data.Doc;
+import org.waggle.common.data.Problem;
+import org.waggle.common.failure.Check;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
+import org.waggle.common.spi.CompletionVerifier;
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
+
+/**
+ * Compares the completion with the ground truth as numbers. Scores 1 within the tolerance, else 0 or, with partial
+ * credit,
+ *
+ * <pre>r = 1 - min(|a - b|, 1) / 2 - min(|a - b| / (|b| + 1e-6), 1) / 2</pre>
+ *
+ * in [0, 1], for the prediction a and the ground truth b. Paper: "Reasoning or Memorization?" (arXiv:2507.10532),
+ * continuous reward.
+ *
+ * <p>The score is 0 if no decimal number in the range of a double can be extracted, or if the last number is a
+ * fraction. Commas may separate thousands. A minus after a letter, digit or closing parenthesis is not a sign, as in
+ * {@code 10-12 days}.
+ */
+@Doc("Compares the completion with the ground truth as decimal numbers. A completion without a number scores" + " 0.")
+public record Numeric(
+        @Default("0") @Doc("Maximum difference that counts as correct and scores 1, >= 0.")
+        double tolerance,
+
+        @Default("false")
+        @Doc("Whether an incorrect number gets partial credit in [0, 1] by its absolute and relative error.")
+        boolean partialCredit,
+
+        @Default("last")
+        @Doc("Answer extraction: whole requires the completion to be a single number; last uses its last number.")
+        Reading reading,
+
+        @Default("zero") @Doc(UnfinishedReasoning.DOC) UnfinishedReasoning unfinishedReasoning)
+        implements CompletionVerifier {
+    /** How the number is extracted from a completion. */
+    public enum Reading {
+        WHOLE,
+        LAST
+    }
+
+    private static final String SIGN = "(?:(?<![\\p{L}\\p{N})%])[+-])?";
+
+    private static final Pattern NUMBER = Pattern.compile(SIGN
+            + "([1-9][0-9]{0,2}(,[0-9]{3})+(?![0-9])(\\.[0-9]*)?|[0-9]+\\.?[0-9]*|\\.[0-9]+)([eE][+-]?[0-9]{1,4})?");
+
+    /** A minus sign before a currency symbol. */
+    private static final Pattern BEFORE_CURRENCY = Pattern.compile("(?<![\\p{L}\\p{N})%])-([$€£¥₹])(?=[0-9.])");
+
+    public Numeric {
+        Check.that(tolerance >= 0 && Double.isFinite(tolerance), "tolerance", tolerance, "must be >= 0 and finite");
+    }
+
+    @Override
+    public Set<String> neededColumns(Set<String> columns) {
+        return Set.of("answer");
+    }
+
+    @Override
+    public void validate(Problem problem) {
+        AcceptedAnswers.of(problem.answer()).forEach(answer -> number(answer, problem));
+    }
+
+    private static BigDecimal number(String answer, Problem problem) {
+        return parse(answer)
+                .orElseThrow(() -> RunException.input(
+                        "Invalid answer: '%s'%s (must be a decimal number: the reward numeric compares numbers)",
+                        answer, Term.OF_PROBLEM.of(problem.id())));
+    }
+
+    @Override
+    public double verify(Problem problem, Completion completion) {
+        Optional<BigDecimal> guess = parse(reading == Reading.WHOLE ? completion.text() : last(completion.text()));
+        return AcceptedAnswers.of(problem.answer()).stream()
+                .map(answer -> number(answer, problem))
+                .mapToDouble(
+                        answer -> guess.map(number -> score(number, answer)).orElse(0.0))
+                .max()
+                .orElseThrow();
+    }
+
+    private double score(BigDecimal guess, BigDecimal answer) {
+        double distance = guess.subtract(answer).abs().doubleValue();
+        double size = Math.abs(answer.doubleValue());
+        if (distance <= tolerance) {
+            return 1;
+        }
+        return partialCredit ? 1 - Math.min(distance, 1) / 2 - Math.min(distance / (size + 1e-6), 1) / 2 : 0;
+    }
+
+    private static String last(String text) {
+        String signed = BEFORE_CURRENCY.matcher(withHyphens(text)).replaceAll("$1-");
+        return NUMBER.matcher(signed)
+                .results()
+                .reduce((earlier, later) -> later)
+                .filter(number -> !isDivisor(signed, number.start()))
+                .map(MatchResult::group)
+                .orElse("");
+    }
+
+    /** Returns whether the number is a denominator, like the 4 in {@code 3/4}. */
+    private static boolean isDivisor(String text, int start) {
+        int at = start;
+        while (at > 0 && " $€£¥₹".indexOf(text.charAt(at - 1)) >= 0) {
+            at--;
+        }
+        return at > 0 && text.charAt(at - 1) == '/';
+    }
+
+    private static Optional<BigDecimal> parse(String text) {
+        String number = withHyphens(text.strip());
+        if (!NUMBER.matcher(number).matches()) {
+            return Optional.empty();
+        }
+        BigDecimal value = new BigDecimal(number.replace(",", ""));
+        return Optional.of(value).filter(it -> Double.isFinite(it.doubleValue()));
+    }
+
+    /** Replaces Unicode minus signs and en dashes with ASCII hyphens. */
+    private static String withHyphens(String text) {
+        return text.replace('\u2212', '-').replace('\u2013', '-');
+    }
+}

@@ -1,0 +1,59 @@
+package org.waggle.executor.score.reward.math;
+
+import com.google.re2j.Pattern;
+
+/** Numbers that a text denies or gives only as a bound: {@code it cannot be 12}, {@code less than 12}. */
+final class Exclusions {
+    private static final String OPENING = "(?:[\\s*_\"'($]|\\\\[(\\[$]|\\\\boxed\\{|})*$";
+    private static final String DENIAL =
+            "(?:\\b(?:not|cannot|never|neither|nor|instead of|(?:rather|other) than|anything but|different from)|(?:is|are|was|ca|could|does|wo|would|should)n['’]t|≠|\\s!=|\\\\neq?)"
+                    + "(?: (?:just|only|exactly|possibly|quite|be|equal|to|the))*|\\bis not:";
+    private static final String STRICT =
+            "(?:less|fewer|more|greater|smaller|larger|bigger|higher|lower) than(?: or equal to)?";
+
+    /**
+     * Phrases that mark a number as a mere bound only after a verb such as "is". In {@code she needs at least 12
+     * buses}, 12 is the answer.
+     */
+    private static final String LOOSE =
+            "(?:at (?:least|most)|up to|over|under|above|below|(?:not? )?" + STRICT + "|[<>]=?|[≤≥]|\\\\[lg]eq?)";
+
+    private static final String ADVERB = "(?:(?:[a-z]+ly|just|well|much|a (?:bit|little)|some(?:thing|where)) )?";
+    private static final Pattern BEFORE =
+            Pattern.compile("(?i)(?:%s|\\b%s|\\bexceeds|(?:^|(?:\\b(?:is|are|was|be)|['’]s|answer:)[ *]+)%s%s)%s"
+                    .formatted(DENIAL, STRICT, ADVERB, LOOSE, OPENING));
+
+    /**
+     * Matches preceding text that rules out a boxed value. It matches fewer bounds than for plain numbers, because a
+     * boxed bound is often the answer: {@code x must be greater than \boxed{12}}.
+     */
+    private static final Pattern BEFORE_BOX =
+            Pattern.compile("(?i)(?:%s|\\b(?:it|answer|result)(?: is|['’]s| must be|:) %s%s)%s"
+                    .formatted(DENIAL, ADVERB, LOOSE, OPENING));
+
+    private static final Pattern AFTER = Pattern.compile(
+            "(?i)^[$*}]* (?:or (?:more|less|fewer|greater|higher|lower|above|below)\\s*(?:[.!]|$)"
+                    + "|is (?:wrong|incorrect|too (?:high|low|large|small))|(?:is not|isn['’]t|can(?:not|['’]t) be) (?:correct|right|the answer))");
+
+    /** Characters read on each side of a number. */
+    private static final int CONTEXT = 40;
+
+    private Exclusions() {}
+
+    /** Returns whether the text denies a number or formula, or gives it only as a bound. */
+    static boolean excludes(String text, Candidate candidate) {
+        return surrounds(BEFORE, text, candidate.start(), candidate.end());
+    }
+
+    /** Returns whether the text denies the boxed value between two character offsets, or gives it only as a bound. */
+    static boolean excludesBox(String text, int start, int end) {
+        return surrounds(BEFORE_BOX, text, start, end);
+    }
+
+    private static boolean surrounds(Pattern before, String text, int start, int end) {
+        return before.matcher(text.substring(Math.max(0, start - CONTEXT), start))
+                        .find()
+                || AFTER.matcher(text.substring(end, Math.min(text.length(), end + CONTEXT)))
+                        .lookingAt();
+    }
+}

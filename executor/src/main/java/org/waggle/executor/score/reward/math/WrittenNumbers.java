@@ -1,0 +1,91 @@
+package org.waggle.executor.score.reward.math;
+
+import com.google.re2j.Matcher;
+import com.google.re2j.Pattern;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Normalizes number formats to digits with a decimal point, and at most commas as thousands separators. */
+final class WrittenNumbers {
+    /** GSM8K's calculator annotations, as in {@code <<48/2=24>>24}. */
+    private static final Pattern CALCULATOR = Pattern.compile("<<[^<>\\n]*=[^<>\\n]*>>");
+
+    private static final Map<String, String> FRACTIONS =
+            Map.of("½", " 1/2", "¼", " 1/4", "¾", " 3/4", "⅓", " 1/3", "⅔", " 2/3");
+
+    private static final String SUPERSCRIPTS = "⁰¹²³⁴⁵⁶⁷⁸⁹";
+
+    private static final Pattern POWER = Pattern.compile("([0-9])([" + SUPERSCRIPTS + "]+)");
+
+    /** Scientific notation such as {@code 6 x 10^5}. */
+    private static final Pattern POWER_OF_TEN = Pattern.compile("([0-9]) ?[xX] ?(10\\^)");
+
+    private static final Pattern SPACE = Pattern.compile("[\\x{00A0}\\x{2009}\\x{202F}]");
+
+    /**
+     * Matches other styles of digit grouping: {@code 1.200,50}, {@code 1.250.000}, {@code 1_250}, {@code 1'250}, and
+     * India's {@code ₹1,00,000}.
+     */
+    private static final Pattern GROUPED = Pattern.compile(
+            "(^|[^0-9A-Za-z.,_'])([0-9]{1,3}(?:\\.[0-9]{3})+,[0-9]{1,2}|[0-9]{1,3}(?:\\.[0-9]{3}){2,10}"
+                    + "|[0-9]{1,3}(?:[_'][0-9]{3}){1,10}|(?:₹|Rs\\.?) ?[0-9]{1,2}(?:,[0-9]{2}){1,10},[0-9]{3})([^0-9]|$)");
+
+    /** A decimal comma as in {@code 1,05}, recognizable because a list item would have no leading zero. */
+    private static final Pattern DECIMAL_COMMA = Pattern.compile("([0-9]),(0[0-9]|0[0-9]{3,20})([^0-9,]|$)");
+
+    private static final Pattern DOLLARS_AND_CENTS =
+            Pattern.compile("(?i)(?:\\$([0-9][0-9,]*)|([0-9][0-9,]*) dollars?),? and ([0-9]{1,2}) cents?\\b");
+
+    private WrittenNumbers() {}
+
+    /** Returns the text with its numbers normalized. */
+    static String inDigits(String text) {
+        String plain = POWER_OF_TEN
+                .matcher(powers(text.replace('\u2212', '-').replace('\u2013', '-')))
+                .replaceAll("$1*$2");
+        for (Map.Entry<String, String> fraction : FRACTIONS.entrySet()) {
+            plain = plain.replace(fraction.getKey(), fraction.getValue());
+        }
+        String spaced = SPACE.matcher(CALCULATOR.matcher(plain).replaceAll("")).replaceAll(" ");
+        return SpelledScales.inDigits(
+                DECIMAL_COMMA.matcher(inDollars(ungrouped(spaced))).replaceAll("$1.$2$3"));
+    }
+
+    private static String powers(String text) {
+        Matcher power = POWER.matcher(text);
+        StringBuilder written = new StringBuilder();
+        while (power.find()) {
+            String exponent = power.group(2)
+                    .chars()
+                    .mapToObj(digit -> String.valueOf(SUPERSCRIPTS.indexOf(digit)))
+                    .collect(Collectors.joining());
+            power.appendReplacement(written, power.group(1) + "^" + exponent);
+        }
+        return power.appendTail(written).toString();
+    }
+
+    private static String inDollars(String text) {
+        Matcher price = DOLLARS_AND_CENTS.matcher(text);
+        StringBuilder written = new StringBuilder();
+        while (price.find()) {
+            String dollars = price.group(1) == null ? price.group(2) : price.group(1);
+            String cents = (price.group(3).length() == 1 ? "0" : "") + price.group(3);
+            price.appendReplacement(written, Matcher.quoteReplacement("$" + dollars + "." + cents));
+        }
+        return price.appendTail(written).toString();
+    }
+
+    private static String ungrouped(String text) {
+        Matcher number = GROUPED.matcher(text);
+        StringBuilder written = new StringBuilder();
+        while (number.find()) {
+            String digits = number.group(2);
+            boolean isIndian = digits.startsWith("₹") || digits.startsWith("R");
+            String plain = isIndian
+                    ? digits.replaceAll("[^0-9]", "")
+                    : digits.replaceAll("[._']", "").replace(',', '.');
+            number.appendReplacement(written, Matcher.quoteReplacement(number.group(1) + plain + number.group(3)));
+        }
+        return number.appendTail(written).toString();
+    }
+}

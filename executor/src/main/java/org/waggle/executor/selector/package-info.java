@@ -1,5 +1,0 @@
-/** Built-in selectors, which choose the completions to train on. */
-@NullMarked
-package org.waggle.executor.selector;
-
-import org.jspecify.annotations.NullMarked;

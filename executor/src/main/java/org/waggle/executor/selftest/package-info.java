@@ -1,3 +1,0 @@
-/** Runs tiny models on a device, and compares the results with the CPU's. */
-@org.jspecify.annotations.NullMarked
-package org.waggle.executor.selftest;

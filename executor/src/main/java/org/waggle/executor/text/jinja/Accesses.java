@@ -1,0 +1,95 @@
+package org.waggle.executor.text.jinja;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Postfix expressions: attribute access, indexing, slicing, calls, filters and tests. */
+final class Accesses {
+    private Accesses() {}
+
+    record Attribute(Expression of, String name) implements Expression {
+        @Override
+        public Object evaluate(Scope scope) {
+            return Attributes.named(scope.value(of), name);
+        }
+    }
+
+    record Item(Expression of, Expression key) implements Expression {
+        @Override
+        public Object evaluate(Scope scope) {
+            return Attributes.at(scope.value(of), scope.value(key));
+        }
+    }
+
+    record Slice(Expression of, Expression from, Expression to, Expression step) implements Expression {
+        @Override
+        public Object evaluate(Scope scope) {
+            return Sequences.slice(scope.value(of), scope.value(from), scope.value(to), scope.value(step));
+        }
+    }
+
+    record Call(Expression function, Passed passed) implements Expression {
+        @Override
+        public Object evaluate(Scope scope) {
+            Object value = scope.value(function);
+            if (value instanceof Callable callable) {
+                return callable.call(passed.in(scope));
+            }
+            if (value instanceof Undefined undefined) {
+                throw undefined.failure();
+            }
+            throw TemplateFailure.of("%s is not callable", PythonText.type(value));
+        }
+
+        /** Returns this call with an extra keyword argument. */
+        Call with(String name, Expression value) {
+            Map<String, Expression> named = new LinkedHashMap<>(passed.named());
+            named.put(name, value);
+            return new Call(function, new Passed(passed.positional(), named));
+        }
+    }
+
+    record Filtered(Expression operand, String filter, Passed passed) implements Expression {
+        @Override
+        public Object evaluate(Scope scope) {
+            return Filters.ALL.of(filter).apply(scope.value(operand), passed.in(scope));
+        }
+    }
+
+    record Tested(Expression operand, String test, Passed passed) implements Expression {
+        @Override
+        public Object evaluate(Scope scope) {
+            return Tests.ALL.of(test).holds(scope.value(operand), passed.in(scope));
+        }
+    }
+
+    /** Argument unpacking: {@code *items} in a call. */
+    record Spread(Expression items) implements Expression {
+        @Override
+        public Object evaluate(Scope scope) {
+            return scope.value(items);
+        }
+    }
+
+    /** The unevaluated arguments of a call. */
+    record Passed(List<Expression> positional, Map<String, Expression> named) {
+        static final Passed NOTHING = new Passed(List.of(), Map.of());
+
+        Arguments in(Scope scope) {
+            List<Object> values = new ArrayList<>();
+            for (Expression each : positional) {
+                Object value = scope.value(each);
+                if (each instanceof Spread) {
+                    values.addAll(Sequences.items(value));
+                } else {
+                    values.add(value);
+                }
+            }
+            Map<String, Object> byName = new LinkedHashMap<>();
+            named.forEach((name, each) -> byName.put(name, scope.value(each)));
+            return new Arguments(values, byName, scope.work());
+        }
+    }
+}

@@ -1,0 +1,6 @@
+package org.waggle.executor.text.jinja;
+
+/** Python's {@code None}. */
+enum NoneValue {
+    NONE
+}

@@ -1,5 +1,0 @@
-/** Parses the tool calls in a turn, in the syntax of each model family. */
-@NullMarked
-package org.waggle.executor.toolcall;
-
-import org.jspecify.annotations.NullMarked;

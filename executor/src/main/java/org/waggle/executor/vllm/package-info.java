@@ -1,5 +1,0 @@
-/** Rollouts from vLLM servers: loading and verifying policy versions, sampling and failover. */
-@NullMarked
-package org.waggle.executor.vllm;
-
-import org.jspecify.annotations.NullMarked;
