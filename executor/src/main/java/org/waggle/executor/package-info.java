@@ -1,10 +1,10 @@
 /**
  * Worker code that does not depend on Spark: generation, rewards, gradients and the optimizer.
  *
- * <p>The workers of a step are in {@code rollout}, {@code score}, {@code gradient} and {@code optimizer}. Built-in
- * components are in packages named after their extension points, such as {@code reward} and {@code objective}. A model
- * is fetched by {@code hub}, read by {@code model}, loaded by {@code policy} or {@code inference}, and run by
- * {@code engine}.
+ * <p>The packages are layers, and each uses only those after it: {@code swarm}, {@code score}, {@code rollout},
+ * {@code learn}, {@code call}, {@code model}, {@code prompt}, {@code engine}, {@code text} and {@code host}. Built-in
+ * components are in subpackages named after their extension points, such as {@code score.reward} and
+ * {@code learn.objective}.
  */
 @NullMarked
 package org.waggle.executor;

@@ -29,6 +29,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.common.spi.Plugin;
 
 @Tag("slow")
@@ -51,14 +53,18 @@ class ArchitectureTest {
                 .containsExactly("org.waggle.driver.spark.access.JavaxOwnerFilter");
     }
 
-    @Test
-    void eachLayerOfTheDriverUsesOnlyTheLayersBelowIt() {
-        String[] layers = Stream.of("cli", "table", "run", "report", "train", "dataset", "spark", "observe")
-                .map("org.waggle.driver.%s.."::formatted)
+    @ParameterizedTest
+    @CsvSource({
+        "driver, cli table run report train dataset spark observe",
+        "executor, swarm score rollout learn call model prompt engine text host"
+    })
+    void eachLayerUsesOnlyTheLayersBelowIt(String module, String topDown) {
+        String[] layers = Stream.of(topDown.split(" "))
+                .map(layer -> "org.waggle.%s.%s..".formatted(module, layer))
                 .toArray(String[]::new);
         classes()
                 .that()
-                .resideInAPackage("org.waggle.driver.*..")
+                .resideInAPackage("org.waggle.%s.*..".formatted(module))
                 .should()
                 .resideInAnyPackage(layers)
                 .check(PRODUCTION);

@@ -1,4 +1,7 @@
-/** Formats problems, conversations and tool calls as a model's input, through its chat template. */
+/**
+ * Formats problems, conversations and tool calls as a model's input, through its chat template. {@code task} makes the
+ * problems, and {@code image} prepares their images.
+ */
 @NullMarked
 package org.waggle.executor.prompt;
 

@@ -27,7 +27,9 @@ import org.waggle.executor.call.http.Service;
  * @param concurrency maximum requests in flight from this JVM, over all lanes and rewards with this URL and limit
  */
 record ServedGenerator(Service service, ChatRequests requests, int concurrency) implements TextGenerator {
-    private static final Logger LOG = LoggerFactory.getLogger(ServedGenerator.class);
+    /** Users configure this logger by the name that the manual gives. */
+    private static final Logger LOG = LoggerFactory.getLogger("org.waggle.executor.reward.judge");
+
     private static final Map<Limit, ExecutorService> POOLS = new ConcurrentHashMap<>();
 
     /**
