@@ -9,6 +9,8 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Episode;
+import org.waggle.common.spi.NativeDependency;
+import org.waggle.common.storage.Storage;
 import org.waggle.executor.call.guard.UserClasses;
 
 /** An environment given by the name of a Java class that implements {@link Environment}. */
@@ -70,6 +72,21 @@ public record JavaEnvironment(
     @Override
     public boolean supports(String mediaType) {
         return instance(className).supports(mediaType);
+    }
+
+    @Override
+    public void checkSetup() {
+        instance(className).checkSetup();
+    }
+
+    @Override
+    public List<NativeDependency> nativeDependencies(Storage storage) {
+        return instance(className).nativeDependencies(storage);
+    }
+
+    @Override
+    public Optional<Activity> watchedActivity() {
+        return instance(className).watchedActivity();
     }
 
     private static Environment instance(String className) {

@@ -137,7 +137,7 @@ class TokenizerTest {
         assertThatThrownBy(() -> Tokenizer.open(folder))
                 .isInstanceOf(RunException.class)
                 .hasMessageContaining("Cannot read " + folder.resolve("tokenizer.json"))
-                .hasMessageContaining("NoSuchFileException");
+                .hasMessageContaining("there is no such file");
         assertThatThrownBy(
                         () -> Tokenizer.of(rules, "{\"eos_token\": \"<end>\"}").endOfSequence())
                 .isInstanceOf(RunException.class)
