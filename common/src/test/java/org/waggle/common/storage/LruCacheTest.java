@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.FutureTask;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,12 +47,11 @@ class LruCacheTest {
     void anErrorIsThrownAsItIsAndNotKept() {
         LruCache<String, String> cache = new LruCache<>(1);
         Error full = new OutOfMemoryError("Java heap space");
+        Supplier<String> failing = () -> {
+            throw full;
+        };
 
-        assertThatThrownBy(() -> cache.of("a", () -> {
-                    throw full;
-                }))
-                .isSameAs(full)
-                .hasMessage("Java heap space");
+        assertThatThrownBy(() -> cache.of("a", failing)).isSameAs(full).hasMessage("Java heap space");
         assertThat(cache.of("a", () -> "loaded")).isEqualTo("loaded");
     }
 
@@ -62,17 +62,16 @@ class LruCacheTest {
         RuntimeException killed = new IllegalStateException("killed");
         FutureTask<String> other = new FutureTask<>(() -> cache.of("a", () -> "loaded"));
         Thread thread = new Thread(other);
+        Supplier<String> failing = () -> {
+            thread.start();
+            while (thread.isAlive() && thread.getState() != Thread.State.WAITING) {
+                Thread.onSpinWait();
+            }
+            assertThat(other).isNotDone();
+            throw killed;
+        };
 
-        assertThatThrownBy(() -> cache.of("a", () -> {
-                    thread.start();
-                    while (thread.isAlive() && thread.getState() != Thread.State.WAITING) {
-                        Thread.onSpinWait();
-                    }
-                    assertThat(other).isNotDone();
-                    throw killed;
-                }))
-                .isSameAs(killed)
-                .hasMessage("killed");
+        assertThatThrownBy(() -> cache.of("a", failing)).isSameAs(killed).hasMessage("killed");
         assertThat(other.get()).isEqualTo("loaded");
     }
 }

@@ -15,6 +15,7 @@ import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.GroupId;
 import org.waggle.common.data.GroupSummary;
+import org.waggle.common.data.LoggedMetrics;
 import org.waggle.common.data.Origin;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.SampleSummary;
@@ -26,10 +27,10 @@ import org.waggle.common.data.StopReason;
 import org.waggle.common.data.TokenTrace;
 import org.waggle.common.data.TrainingItem;
 import org.waggle.common.data.TrainingSequence;
+import org.waggle.common.data.ValueTargets;
 import org.waggle.common.spi.ItemLoss;
 import org.waggle.common.spi.StepContext;
 import org.waggle.common.spi.TokenArrays;
-import org.waggle.executor.Examples;
 import org.waggle.flow.denoise.Chain;
 import org.waggle.flow.image.Image;
 import org.waggle.flow.reward.Brightness;
@@ -62,7 +63,7 @@ class MethodsTest {
     }
 
     private static List<GroupSummary> batch(double... rewards) {
-        return List.of(Examples.groupSummary(
+        return List.of(new GroupSummary(
                 ID,
                 PROBLEM.id(),
                 IntStream.range(0, rewards.length)
@@ -78,7 +79,10 @@ class MethodsTest {
                                 i,
                                 Double.NaN,
                                 false))
-                        .toList()));
+                        .toList(),
+                0,
+                LoggedMetrics.NONE,
+                0));
     }
 
     private static TrainingSequence sequence(int... tokens) {
@@ -89,7 +93,16 @@ class MethodsTest {
     /** The old and the reference log-probabilities are 0. */
     private static TokenArrays arrays(float[] logp, float[] advantage) {
         float[] zeros = new float[logp.length];
-        return Examples.tokenArrays(logp, zeros, zeros, zeros, advantage, trained(logp.length));
+        return new TokenArrays(
+                logp,
+                zeros,
+                zeros,
+                zeros,
+                advantage,
+                trained(logp.length),
+                new float[0][],
+                ValueTargets.NONE,
+                new float[0]);
     }
 
     private static boolean[] trained(int length) {
