@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.Json;
 
 /**
  * An object of a {@code config.json}, read strictly. Null counts as missing. A value of the wrong type, or a missing
@@ -145,11 +145,8 @@ public record ConfigNode(JsonNode node, String where) {
     }
 
     private Stream<JsonNode> list(String key, Predicate<JsonNode> isValid, String wanted) {
-        Predicate<JsonNode> isList = list -> list.isArray() && elements(list).allMatch(isValid);
-        return has(key) ? elements(value(key, isList, "a list of " + wanted)) : Stream.empty();
-    }
-
-    private static Stream<JsonNode> elements(JsonNode list) {
-        return StreamSupport.stream(list.spliterator(), false);
+        Predicate<JsonNode> isList =
+                list -> list.isArray() && Json.elements(list).allMatch(isValid);
+        return has(key) ? Json.elements(value(key, isList, "a list of " + wanted)) : Stream.empty();
     }
 }

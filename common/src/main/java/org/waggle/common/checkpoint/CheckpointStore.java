@@ -2,6 +2,7 @@ package org.waggle.common.checkpoint;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
@@ -18,6 +19,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.commons.codec.digest.DigestUtils;
+import org.apache.commons.io.IOUtils;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.failure.RunException;
@@ -307,11 +309,7 @@ public final class CheckpointStore {
     private String sha256(Path path) throws IOException {
         MessageDigest digest = DigestUtils.getSha256Digest();
         try (InputStream in = new DigestInputStream(storage.fileSystem(path).open(path, BUFFER_BYTES), digest)) {
-            byte[] buffer = new byte[BUFFER_BYTES];
-            int count = in.read(buffer);
-            while (count >= 0) {
-                count = in.read(buffer);
-            }
+            IOUtils.copy(in, OutputStream.nullOutputStream(), BUFFER_BYTES);
         }
         return HexFormat.of().formatHex(digest.digest());
     }

@@ -24,11 +24,6 @@ public record TrainingItem(
         this(group, samples, sequences, weight, label, 0);
     }
 
-    /** Returns the number of prompt and completion tokens in all sequences, a measure of compute cost. */
-    public int totalLength() {
-        return sequences.stream().mapToInt(TrainingSequence::totalLength).sum();
-    }
-
     /** Number of tokens of all sequences that count in the loss. */
     public int trainedTokens() {
         return sequences.stream().mapToInt(TrainingSequence::trainedTokens).sum();

@@ -1,5 +1,6 @@
 package org.waggle.common.failure;
 
+import com.google.common.base.Throwables;
 import java.util.regex.Pattern;
 
 /** Flattens external text for use in a one-line message. */
@@ -15,10 +16,6 @@ public final class OneLine {
 
     /** Returns the root cause's message as one line. */
     public static String ofRoot(Throwable failure) {
-        Throwable root = failure;
-        while (root.getCause() != null) {
-            root = root.getCause();
-        }
-        return of(String.valueOf(root.getMessage()));
+        return of(String.valueOf(Throwables.getRootCause(failure).getMessage()));
     }
 }

@@ -1,11 +1,10 @@
 package org.waggle.common.failure;
 
 import com.fasterxml.jackson.databind.node.TextNode;
+import com.google.common.base.Throwables;
 import java.util.Arrays;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
-import java.util.stream.Stream;
 import org.waggle.common.message.PythonWording;
 import org.waggle.common.message.Term;
 
@@ -64,7 +63,7 @@ public final class RunException extends RuntimeException {
 
     /** Returns the outermost failure of this class among an exception and its causes, as Spark wraps those of tasks. */
     public static Optional<RunException> in(Throwable failure) {
-        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        return Throwables.getCausalChain(failure).stream()
                 .filter(RunException.class::isInstance)
                 .map(RunException.class::cast)
                 .findFirst();

@@ -1,7 +1,7 @@
 package org.waggle.common.failure;
 
+import com.google.common.base.Throwables;
 import java.util.List;
-import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -23,8 +23,7 @@ public final class Symptoms {
      * These lie below any {@link RunException}, which its wrappers quote.
      */
     public static Stream<String> of(Throwable failure) {
-        List<Throwable> causes =
-                Stream.iterate(failure, Objects::nonNull, Throwable::getCause).toList();
+        List<Throwable> causes = Throwables.getCausalChain(failure);
         if (QUOTING.matcher(causes.get(causes.size() - 1).getClass().getName()).find()) {
             return Stream.empty();
         }

@@ -12,12 +12,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Auto;
 import org.waggle.common.data.Choice;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Records;
+import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Evaluator;
@@ -362,5 +364,15 @@ public record Recipe(
      */
     public Recipe connectedLike(Recipe other) {
         return Records.with(this, "rollouts", rollouts.connectedLike(other.rollouts));
+    }
+
+    /** Returns the largest token limit of a completion in any phase or evaluator; 0 if none samples. */
+    public int longestCompletion() {
+        return Stream.concat(
+                        phases.stream().flatMap(phase -> phase.sampling().stream()),
+                        evaluators.values().stream().map(Evaluator::sampling))
+                .mapToInt(SamplingSettings::maxTokens)
+                .max()
+                .orElse(0);
     }
 }

@@ -20,11 +20,6 @@ public record TaskRecipe(
         rewards = new TreeMap<>(rewards);
     }
 
-    /** Returns a copy with another task. */
-    public TaskRecipe with(Task other) {
-        return new TaskRecipe(other, rewards);
-    }
-
     /** The channels in the order of their names. */
     public SortedMap<String, Reward> channels() {
         return new TreeMap<>(rewards);

@@ -1,5 +1,6 @@
 package org.waggle.common.storage;
 
+import com.google.common.base.Throwables;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -43,7 +44,7 @@ final class Connectors {
     }
 
     private static boolean isMissing(Throwable failure) {
-        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        return Throwables.getCausalChain(failure).stream()
                 .anyMatch(cause -> cause instanceof UnsupportedFileSystemException
                         || cause instanceof ClassNotFoundException
                         || cause instanceof NoClassDefFoundError);

@@ -99,11 +99,7 @@ public final class JsonLinesLog implements Closeable {
     }
 
     private static int step(String line) {
-        try {
-            return Json.parse(line).path(STEP).asInt(0);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("The line was read before", e);
-        }
+        return Json.tryParse(line).orElseThrow().path(STEP).asInt(0);
     }
 
     private static void requireObject(Path path, int number, String line) {

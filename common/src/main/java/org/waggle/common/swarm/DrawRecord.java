@@ -1,5 +1,6 @@
 package org.waggle.common.swarm;
 
+import com.google.common.collect.Maps;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -97,9 +98,7 @@ final class DrawRecord implements AutoCloseable {
 
     /** Returns the summary of each round's draw from peers, up to and including round {@code last}. */
     SortedMap<Integer, DrawResult.Receipt> receipts(int last) {
-        SortedMap<Integer, DrawResult.Receipt> receipts = new TreeMap<>();
-        drawn.headMap(last, true).forEach((round, line) -> receipts.put(round, line.drawn()));
-        return receipts;
+        return new TreeMap<>(Maps.transformValues(drawn.headMap(last, true), line -> line.drawn()));
     }
 
     /** Returns the file that stores a round's drawn groups. */

@@ -2,6 +2,7 @@ package org.waggle.common.swarm;
 
 import java.util.Iterator;
 import java.util.NoSuchElementException;
+import java.util.stream.IntStream;
 import org.waggle.common.data.Seed;
 
 /** A seeded permutation of the integers in [0, bound), by a lazy Fisher-Yates shuffle. */
@@ -11,11 +12,8 @@ final class SeededOrder implements Iterator<Integer> {
     private int taken;
 
     SeededOrder(int bound, Seed seed) {
-        this.numbers = new int[bound];
+        this.numbers = IntStream.range(0, bound).toArray();
         this.seed = seed;
-        for (int i = 0; i < bound; i++) {
-            numbers[i] = i;
-        }
     }
 
     @Override

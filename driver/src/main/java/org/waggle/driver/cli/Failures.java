@@ -1,5 +1,6 @@
 package org.waggle.driver.cli;
 
+import com.google.common.base.Throwables;
 import java.io.PrintWriter;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -77,18 +78,17 @@ final class Failures implements IExecutionExceptionHandler, IParameterExceptionH
         if (noExec.isPresent()) {
             return noExec.get();
         }
-        Throwable root = failure;
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+        for (Throwable cause : Throwables.getCausalChain(failure)) {
             RunException known = asRunException(cause);
             if (known != null) {
                 return known;
             }
-            root = cause;
         }
-        return ClusterFailures.explain(failure).orElse(unexpected(failure, root));
+        return ClusterFailures.explain(failure).orElse(unexpected(failure));
     }
 
-    private static RunException unexpected(Throwable failure, Throwable root) {
+    private static RunException unexpected(Throwable failure) {
+        Throwable root = Throwables.getRootCause(failure);
         Optional<String> advice = MissingCode.advice(root);
         if (advice.isPresent()) {
             return new RunException(

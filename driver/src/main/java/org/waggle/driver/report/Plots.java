@@ -1,5 +1,6 @@
 package org.waggle.driver.report;
 
+import com.google.common.collect.ImmutableMap;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -29,7 +30,11 @@ record Plots(RunMetrics run) {
     private static final String REFUSED = "exchange/rejected/";
     private static final String DROPPED = "reward/dropped";
     private static final Plot LOSS = new Plot(
-            "Loss", "loss", Range.VALUES, 1, ordered("loss", "loss", MetricsLine.VALIDATION_LOSS, "validation loss"));
+            "Loss",
+            "loss",
+            Range.VALUES,
+            1,
+            ImmutableMap.of("loss", "loss", MetricsLine.VALIDATION_LOSS, "validation loss"));
 
     /** Matches validation metrics, which are plotted in the charts of their phase's training metrics. */
     private static final Pattern VALIDATION = Pattern.compile("eval/([^/]+|(final|set|rewards|logps|labels)/.*)");
@@ -160,11 +165,11 @@ record Plots(RunMetrics run) {
                         "share of tokens",
                         Range.VALUES,
                         1,
-                        ordered("clip_ratio/low_mean", "low", "clip_ratio/high_mean", "high")),
+                        ImmutableMap.of("clip_ratio/low_mean", "low", "clip_ratio/high_mean", "high")),
                 shares(
                         "Learning signal",
                         "share",
-                        ordered(
+                        ImmutableMap.of(
                                 "frac_reward_zero_std",
                                 "groups of equal rewards",
                                 "selected_ratio",
@@ -213,7 +218,7 @@ record Plots(RunMetrics run) {
 
     /** Returns legend labels for the mean reward, and for each channel if there are several. */
     private Map<String, String> rewards() {
-        Map<String, String> labels = ordered("reward/mean", "mean");
+        Map<String, String> labels = new LinkedHashMap<>(Map.of("reward/mean", "mean"));
         List<String> channels = run.metrics("reward/").stream()
                 .filter(name -> !List.of("reward/mean", "reward/std", DROPPED).contains(name))
                 .toList();
@@ -224,7 +229,7 @@ record Plots(RunMetrics run) {
     }
 
     private static Map<String, String> episodes() {
-        return ordered(
+        return ImmutableMap.of(
                 "episodes/turns", "turns", "episodes/tool_calls", "tool calls", "episodes/tool_errors", "tool errors");
     }
 
@@ -255,7 +260,7 @@ record Plots(RunMetrics run) {
     }
 
     private static Map<String, String> withValidation(String metric, String label) {
-        return ordered(metric, label, "eval/" + metric, "validation " + label);
+        return ImmutableMap.of(metric, label, "eval/" + metric, "validation " + label);
     }
 
     private static Plot values(String title, String unit, String metric) {
@@ -264,13 +269,5 @@ record Plots(RunMetrics run) {
 
     private static Plot shares(String title, String unit, Map<String, String> labels) {
         return new Plot(title, unit, Range.SHARE, 1, labels);
-    }
-
-    private static Map<String, String> ordered(String... metricsAndLabels) {
-        Map<String, String> labels = new LinkedHashMap<>();
-        for (int index = 0; index < metricsAndLabels.length; index += 2) {
-            labels.put(metricsAndLabels[index], metricsAndLabels[index + 1]);
-        }
-        return labels;
     }
 }

@@ -1,8 +1,8 @@
 package org.waggle.driver.spark;
 
+import com.google.common.collect.Lists;
 import java.io.Serializable;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.broadcast.Broadcast;
 import org.jspecify.annotations.Nullable;
@@ -66,9 +66,8 @@ public final class OnExecutor {
     public static <I extends Serializable, T extends Serializable> List<T> forEach(
             JavaSparkContext spark, List<I> inputs, Work<I, T> work) {
         int size = inputs.size() / MAX_TASKS + 1;
-        List<List<I>> tasks = IntStream.iterate(0, i -> i < inputs.size(), i -> i + size)
-                .mapToObj(i -> List.copyOf(inputs.subList(i, Math.min(inputs.size(), i + size))))
-                .toList();
+        List<List<I>> tasks =
+                Lists.partition(inputs, size).stream().map(List::copyOf).toList();
         List<Result<T>> results = Transfers.collect(Transfers.parallelize(spark, tasks)
                 .map(task -> result(() -> task.stream().map(work::apply).toList())));
         return results.stream().flatMap(result -> result.orThrow().stream()).toList();

@@ -8,6 +8,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import org.apache.spark.TaskContext;
 import org.apache.spark.TaskContext$;
+import org.waggle.executor.call.guard.Background;
 
 /** Runs parts of the current Spark task at the same time. */
 public final class TaskThreads {
@@ -38,8 +39,8 @@ public final class TaskThreads {
             TaskContext$.MODULE$.setTaskContext(task);
             part.run();
         };
-        Thread thread = new Thread(inTask, "Part of " + Thread.currentThread().getName());
-        thread.setDaemon(true);
+        Thread thread = Background.daemons("Part of " + Thread.currentThread().getName())
+                .newThread(inTask);
         thread.start();
         return thread;
     }

@@ -21,6 +21,7 @@ import org.apache.spark.sql.types.StringType;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.waggle.common.failure.RunException;
+import org.waggle.driver.dataset.reader.RowColumns;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.ColumnPath;
 import org.waggle.driver.dataset.schema.ColumnTemplate;
@@ -51,7 +52,7 @@ record TableColumns(StructType schema, SQLConf conf) {
      * dots.
      */
     static Column column(String name) {
-        return functions.col("`" + name.replace("`", "``") + "`");
+        return functions.col(RowColumns.quoted(name));
     }
 
     /** Finds a column or a value inside one. The name may be quoted with backticks, as in Spark SQL. */

@@ -90,7 +90,7 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
      */
     public static TableModel open(SparkSession spark, String source) {
         Versions.requireSupported();
-        Storage storage = storage(spark);
+        Storage storage = HadoopSettings.storage(spark);
         InferenceModel model = new ModelLoader(storage).read(source, ModelChoice.NEWEST);
         model.model().hints().forEach(InferenceHints::print);
         return new TableModel(UUID.randomUUID().toString(), model, writtenMillis(storage, model));
@@ -98,7 +98,7 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
 
     /** Returns whether the model's files have been replaced or deleted since it was opened. */
     public boolean isOutdated(SparkSession spark) {
-        return writtenMillis(storage(spark), model) != writtenMillis;
+        return writtenMillis(HadoopSettings.storage(spark), model) != writtenMillis;
     }
 
     private static long writtenMillis(Storage storage, InferenceModel model) {
@@ -111,10 +111,6 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
                 .mapToLong(FileStatus::getModificationTime)
                 .max()
                 .orElse(0);
-    }
-
-    private static Storage storage(SparkSession spark) {
-        return HadoopSettings.storage(spark);
     }
 
     /**
@@ -254,7 +250,7 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
             RowSampling draws,
             SamplerSpec spec) {
         JavaSparkContext spark = context(table);
-        Storage storage = storage(table.sparkSession());
+        Storage storage = HadoopSettings.storage(table.sparkSession());
         TableColumns columns = TableColumns.of(table);
         TableInputs all = TableInputs.of(columns, model, input);
         RunResolutionContext context = new RunResolutionContext(storage, spark.getConf());

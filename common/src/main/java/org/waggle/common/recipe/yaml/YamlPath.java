@@ -3,7 +3,7 @@ package org.waggle.common.recipe.yaml;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
@@ -21,11 +21,8 @@ public record YamlPath(List<String> steps) {
         if (!PATH.matcher(text).matches()) {
             return Optional.empty();
         }
-        List<String> steps = new ArrayList<>();
-        for (Matcher step = STEP.matcher(text); step.find(); ) {
-            steps.add(step.group());
-        }
-        return Optional.of(new YamlPath(List.copyOf(steps)));
+        return Optional.of(new YamlPath(
+                STEP.matcher(text).results().map(MatchResult::group).toList()));
     }
 
     /** Returns the last key or index; the path must not be empty. */

@@ -1,8 +1,8 @@
 package org.waggle.driver.cli.inference;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Arrays;
 import java.util.concurrent.Callable;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
@@ -73,10 +73,7 @@ public final class TokenizeCommand implements Callable<Integer> {
 
     private static ObjectNode shown(String text, int[] ids) {
         ObjectNode shown = JsonNodeFactory.instance.objectNode().put(JsonLine.TEXT, text);
-        ArrayNode list = shown.putArray("ids");
-        for (int id : ids) {
-            list.add(id);
-        }
+        Arrays.stream(ids).forEach(shown.putArray("ids")::add);
         return shown;
     }
 }

@@ -20,6 +20,7 @@ import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.NumericType;
 import org.apache.spark.sql.types.StructField;
 import org.waggle.common.failure.RunException;
+import org.waggle.driver.dataset.reader.RowColumns;
 import org.waggle.driver.dataset.unread.ColumnName;
 
 /**
@@ -51,7 +52,7 @@ record WatermarkColumn(Column value, DataType type, double microsPerUnit) {
                 .orElseThrow(() -> RunException.input(
                         "Unknown column: %s of scheduled.new-data (the table has %s)",
                         name, String.join(", ", table.schema().fieldNames())));
-        Column column = table.col("`" + field.name().replace("`", "``") + "`");
+        Column column = table.col(RowColumns.quoted(field.name()));
         return new WatermarkColumn(
                 field.dataType().equals(DataTypes.TimestampType) ? unix_micros(column) : column,
                 field.dataType(),

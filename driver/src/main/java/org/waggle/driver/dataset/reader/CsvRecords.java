@@ -1,6 +1,7 @@
 package org.waggle.driver.dataset.reader;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Throwables;
 import com.univocity.parsers.common.TextParsingException;
 import com.univocity.parsers.csv.CsvParser;
 import java.io.IOException;
@@ -112,7 +113,7 @@ final class CsvRecords implements DataRecord.Reader {
         try {
             return parser.parseNext();
         } catch (TextParsingException | IllegalStateException e) {
-            for (Throwable cause = e; cause != null; cause = cause.getCause()) {
+            for (Throwable cause : Throwables.getCausalChain(e)) {
                 if (cause instanceof IOException read) {
                     throw read instanceof DataText.OversizedException oversized ? oversized.at(lines + 1) : read;
                 }

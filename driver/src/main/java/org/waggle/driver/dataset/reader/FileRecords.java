@@ -1,5 +1,6 @@
 package org.waggle.driver.dataset.reader;
 
+import com.google.common.collect.AbstractIterator;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.URI;
@@ -8,7 +9,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
-import java.util.NoSuchElementException;
 import java.util.Set;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.TaskContext;
@@ -83,12 +83,11 @@ public record FileRecords(DataFormat format, Set<String> wanted, SerializableSto
     }
 
     /** Iterates over the rows of several file parts, opening one at a time. */
-    private final class Rows implements Iterator<Row>, Closeable {
+    private final class Rows extends AbstractIterator<Row> implements Closeable {
         private final Deque<FilePart> parts;
         private final Storage storage;
         private String file = "";
         private DataRecord.@Nullable Reader reader;
-        private @Nullable DataRecord next;
 
         Rows(Deque<FilePart> parts, Storage storage) {
             this.parts = parts;
@@ -96,42 +95,36 @@ public record FileRecords(DataFormat format, Set<String> wanted, SerializableSto
         }
 
         @Override
-        public boolean hasNext() {
-            while (next == null && (reader != null || !parts.isEmpty())) {
+        protected @Nullable Row computeNext() {
+            DataRecord record = null;
+            while (record == null && (reader != null || !parts.isEmpty())) {
                 try {
-                    advance();
+                    record = advance();
                 } catch (IOException e) {
                     throw ReadFailure.unreadable(new Path(URI.create(file)), e);
                 }
             }
-            return next != null;
+            return record == null ? endOfData() : row(record);
         }
 
-        private void advance() throws IOException {
+        /** Opens the next part, or reads a record of the open one. Returns null unless it has read one. */
+        private @Nullable DataRecord advance() throws IOException {
             if (reader == null) {
                 FilePart part = parts.remove();
                 file = part.file();
                 reader = open(storage, part);
-            } else {
-                next = reader.next();
-                if (next == null) {
-                    close();
-                }
+                return null;
             }
+            DataRecord record = reader.next();
+            if (record == null) {
+                close();
+            }
+            return record;
         }
 
-        @Override
-        public Row next() {
-            if (!hasNext() || next == null) {
-                throw new NoSuchElementException();
-            }
-            DataRecord record = next;
-            next = null;
-            return new GenericRowWithSchema(
-                    new Object[] {
-                        record.text(), record.wrong(), file, record.line() == 0 ? null : Long.valueOf(record.line())
-                    },
-                    SCHEMA);
+        private Row row(DataRecord record) {
+            Long line = record.line() == 0 ? null : Long.valueOf(record.line());
+            return new GenericRowWithSchema(new Object[] {record.text(), record.wrong(), file, line}, SCHEMA);
         }
 
         @Override

@@ -1,5 +1,6 @@
 package org.waggle.driver.dataset.reader;
 
+import com.google.common.base.Throwables;
 import java.io.EOFException;
 import java.util.Objects;
 import java.util.Optional;
@@ -36,7 +37,7 @@ public final class ReadFailure {
         if (ofCluster.isPresent()) {
             return ofCluster.get();
         }
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+        for (Throwable cause : Throwables.getCausalChain(failure)) {
             if (cause instanceof RunException run) {
                 return run;
             }

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import com.google.common.base.CharMatcher;
 import java.text.Normalizer;
 import java.util.Collection;
 import java.util.List;
@@ -32,6 +33,8 @@ public final class ColumnPath {
 
     private static final String EVERY_ITEM = "*.";
     private static final char BYTE_ORDER_MARK = '\uFEFF';
+    private static final CharMatcher BLANK = CharMatcher.forPredicate(
+            letter -> Character.isWhitespace(letter) || Character.isSpaceChar(letter) || letter == BYTE_ORDER_MARK);
 
     private ColumnPath() {}
 
@@ -71,19 +74,7 @@ public final class ColumnPath {
     }
 
     private static String letters(String name) {
-        int from = 0;
-        int to = name.length();
-        while (from < to && isBlank(name.charAt(from))) {
-            from++;
-        }
-        while (from < to && isBlank(name.charAt(to - 1))) {
-            to--;
-        }
-        return Normalizer.normalize(name.substring(from, to), Normalizer.Form.NFC);
-    }
-
-    private static boolean isBlank(char letter) {
-        return Character.isWhitespace(letter) || Character.isSpaceChar(letter) || letter == BYTE_ORDER_MARK;
+        return Normalizer.normalize(BLANK.trimFrom(name), Normalizer.Form.NFC);
     }
 
     /** Returns the row's value at a path, or a missing node if there is none; or fills a {@link ColumnTemplate}. */

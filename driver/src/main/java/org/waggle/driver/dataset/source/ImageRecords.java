@@ -1,5 +1,6 @@
 package org.waggle.driver.dataset.source;
 
+import com.google.common.collect.Lists;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -7,7 +8,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
@@ -42,9 +42,8 @@ record ImageRecords(String promptColumn, SerializableStorage hadoop) implements 
         SerializableStorage hadoop = new SerializableStorage(HadoopSettings.of(spark));
         List<ImageRow> rows = listed(hadoop.open(), settings, files);
         int size = Math.min(MAX_TASK_ROWS, rows.size() / context.defaultParallelism() + 1);
-        List<List<ImageRow>> tasks = IntStream.iterate(0, i -> i < rows.size(), i -> i + size)
-                .mapToObj(i -> List.copyOf(rows.subList(i, Math.min(rows.size(), i + size))))
-                .toList();
+        List<List<ImageRow>> tasks =
+                Lists.partition(rows, size).stream().map(List::copyOf).toList();
         ImageRecords records =
                 new ImageRecords(settings.columns().getOrDefault(RowTask.PROMPT, ImageColumns.TEXT), hadoop);
         return spark.createDataset(

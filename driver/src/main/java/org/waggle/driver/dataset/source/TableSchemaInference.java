@@ -29,6 +29,7 @@ import org.waggle.driver.dataset.imagefolder.ImageColumns;
 import org.waggle.driver.dataset.reader.ColumnText;
 import org.waggle.driver.dataset.reader.JsonColumns;
 import org.waggle.driver.dataset.reader.ReadFailure;
+import org.waggle.driver.dataset.reader.RowColumns;
 import org.waggle.driver.dataset.reader.RowDecoder;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.Schema;
@@ -156,7 +157,7 @@ public final class TableSchemaInference {
     }
 
     private static void measure(Dataset<Row> rows, String name, Map<String, StructField> json, Schema schema) {
-        Column column = functions.col("`" + name.replace("`", "``") + "`");
+        Column column = functions.col(RowColumns.quoted(name));
         Dataset<Row> present = rows.where(column.isNotNull());
         StructField asJson = json.get(name);
         if (asJson != null) {

@@ -16,6 +16,7 @@ import org.apache.spark.sql.types.DateType;
 import org.apache.spark.sql.types.NumericType;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
+import org.waggle.driver.dataset.reader.RowColumns;
 import org.waggle.driver.dataset.schema.SizeLimit;
 
 /**
@@ -43,7 +44,7 @@ record CsvTable(SparkSession spark, String path, Map<String, String> dialect) {
         List<Column> misfits = Stream.of(inferred)
                 .map(field -> functions.count(functions.when(
                         functions.not(
-                                functions.col(TableCopy.quoted(field.name())).rlike(pattern(field.dataType()))),
+                                functions.col(RowColumns.quoted(field.name())).rlike(pattern(field.dataType()))),
                         1)))
                 .toList();
         Row counts = reader().schema(texts)

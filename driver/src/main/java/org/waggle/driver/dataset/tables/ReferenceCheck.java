@@ -44,6 +44,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Log;
 import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.dataset.reader.ReadFailure;
+import org.waggle.driver.dataset.reader.RowColumns;
 
 /** Runs the reference queries of a recipe's rewards, and compares their results with Spark's. */
 public final class ReferenceCheck {
@@ -61,7 +62,7 @@ public final class ReferenceCheck {
                             .map(LiteralPaths::glob)
                             .toArray(String[]::new))
                     .createOrReplaceTempView(
-                            TableCopy.quoted(table.name().get(table.name().size() - 1)));
+                            RowColumns.quoted(table.name().get(table.name().size() - 1)));
         }
     }
 

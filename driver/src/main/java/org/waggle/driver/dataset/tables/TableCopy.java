@@ -3,6 +3,7 @@ package org.waggle.driver.dataset.tables;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.base.Throwables;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -23,6 +24,7 @@ import org.waggle.common.message.Term;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.reader.ReadFailure;
+import org.waggle.driver.dataset.reader.RowColumns;
 import org.waggle.driver.dataset.schema.SizeLimit;
 import org.waggle.driver.spark.files.ClusterFailures;
 import org.waggle.driver.spark.files.CountedParquet;
@@ -108,7 +110,7 @@ record TableCopy(Storage storage, String text, Path parent) {
     }
 
     private static String reason(Exception failure) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+        for (Throwable cause : Throwables.getCausalChain(failure)) {
             if (String.valueOf(cause.getMessage()).contains("exceeds the maximum number of characters")) {
                 return "a cell is %s (is a quote never closed?)".formatted(SizeLimit.EXCEEDED);
             }
@@ -136,13 +138,9 @@ record TableCopy(Storage storage, String text, Path parent) {
      * see the same dates as Spark.
      */
     private static Column stored(StructField field) {
-        Column column = functions.col(quoted(field.name()));
+        Column column = functions.col(RowColumns.quoted(field.name()));
         return field.dataType().equals(DataTypes.TimestampType)
                 ? column.cast(DataTypes.TimestampNTZType).as(field.name())
                 : column;
-    }
-
-    static String quoted(String name) {
-        return "`" + name.replace("`", "``") + "`";
     }
 }

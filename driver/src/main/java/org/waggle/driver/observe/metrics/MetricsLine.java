@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -41,6 +42,7 @@ public record MetricsLine(
     /** The duration of the evaluation before the first update, which only that evaluation's line has. */
     public static final String INITIAL_SECONDS = "time/evaluate_initial";
 
+    private static final Set<String> HEADER = Set.of("step", "phase", "node", "updates", "hints");
     private static final String NODE = "node/";
     private static final Pattern OF_SET = Pattern.compile("(eval/(?:[^/]+/)?)" + NamedSets.PREFIX + "([^/]+)/(.+)");
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -137,7 +139,7 @@ public record MetricsLine(
             JsonNode object = JSON.readTree(text);
             Map<String, Double> numbers = new LinkedHashMap<>();
             object.properties().stream()
-                    .filter(field -> !isHeader(field.getKey()))
+                    .filter(field -> !HEADER.contains(field.getKey()))
                     .forEach(field -> numbers.put(field.getKey(), asNumber(field.getKey(), field.getValue())));
             return new MetricsLine(
                     object.required("step").asInt(),
@@ -151,13 +153,6 @@ public record MetricsLine(
         } catch (IllegalArgumentException e) {
             throw RunException.input("Cannot read metrics line: %s", String.valueOf(e.getMessage()));
         }
-    }
-
-    private static boolean isHeader(String name) {
-        return switch (name) {
-            case "step", "phase", "node", "updates", "hints" -> true;
-            default -> false;
-        };
     }
 
     private static double asNumber(String name, JsonNode value) {

@@ -1,10 +1,10 @@
 package org.waggle.driver.observe.status;
 
+import com.google.common.collect.Lists;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.jspecify.annotations.Nullable;
@@ -74,9 +74,7 @@ public record RunProgress(
     }
 
     private static Stream<String> newestFirst(List<String> lines) {
-        return IntStream.rangeClosed(1, lines.size())
-                .mapToObj(back -> lines.get(lines.size() - back))
-                .filter(line -> !line.isBlank());
+        return Lists.reverse(lines).stream().filter(line -> !line.isBlank());
     }
 
     private static Optional<Accuracy> score(MetricsLine line) {

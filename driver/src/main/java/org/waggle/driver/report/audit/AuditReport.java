@@ -1,9 +1,8 @@
 package org.waggle.driver.report.audit;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import java.util.List;
+import org.waggle.common.storage.Json;
 
 /**
  * The result of an audit.
@@ -17,6 +16,7 @@ import java.util.List;
  * @param samplesFrom the first step with retained samples if earlier ones were removed; otherwise 0
  * @param findings empty for a clean run
  */
+@JsonPropertyOrder({"run", "clean"})
 public record AuditReport(
         String run,
         int checkpoints,
@@ -55,18 +55,6 @@ public record AuditReport(
 
     /** Formats the report as a JSON object with a trailing newline. */
     public String json() {
-        ObjectNode json = new ObjectMapper().createObjectNode();
-        json.put("run", run)
-                .put("clean", isClean())
-                .put("checkpoints", checkpoints)
-                .put("last_step", lastStep)
-                .put("steps", steps)
-                .put("entries", entries)
-                .put("samples", samples)
-                .put("samples_from", samplesFrom);
-        ArrayNode list = json.putArray("findings");
-        findings.forEach(
-                finding -> list.addObject().put("where", finding.where()).put("what", finding.what()));
-        return json.toPrettyString() + System.lineSeparator();
+        return Json.tree(this).toPrettyString() + System.lineSeparator();
     }
 }

@@ -20,6 +20,7 @@ import org.waggle.common.spi.TrackedSample;
 import org.waggle.common.spi.TrackedStep;
 import org.waggle.common.spi.Tracker;
 import org.waggle.common.spi.TrackingSession;
+import org.waggle.executor.call.guard.Background;
 
 /**
  * One tracker's event queue and the thread that sends it, in order. Failed events are retried with exponential backoff
@@ -55,8 +56,8 @@ final class TrackerQueue {
         this.run = run;
         this.samples = samples;
         this.log = log;
-        this.thread = new Thread(this::work, "tracker-" + tracker.getClass().getSimpleName());
-        thread.setDaemon(true);
+        this.thread = Background.daemons("tracker-" + tracker.getClass().getSimpleName())
+                .newThread(this::work);
         thread.start();
     }
 

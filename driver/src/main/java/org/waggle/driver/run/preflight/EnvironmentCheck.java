@@ -4,10 +4,8 @@ import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.waggle.common.data.Chat;
 import org.waggle.common.data.Problem;
-import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
 import org.waggle.common.episode.Chats;
@@ -19,7 +17,6 @@ import org.waggle.common.recipe.FailedReward;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Environment;
-import org.waggle.common.spi.Evaluator;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
 import org.waggle.common.warning.WarningKind;
@@ -153,12 +150,6 @@ public record EnvironmentCheck(Recipe recipe, Guarded<Environment> environment, 
     }
 
     private int room() {
-        int sampled = Stream.concat(
-                        recipe.phases().stream().flatMap(phase -> phase.sampling().stream()),
-                        recipe.evaluators().values().stream().map(Evaluator::sampling))
-                .mapToInt(SamplingSettings::maxTokens)
-                .max()
-                .orElse(0);
-        return recipe.episodes().longestPrompt(model.text().maxPositions(), sampled);
+        return recipe.episodes().longestPrompt(model.text().maxPositions(), recipe.longestCompletion());
     }
 }

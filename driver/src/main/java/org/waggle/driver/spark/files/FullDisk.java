@@ -1,9 +1,8 @@
 package org.waggle.driver.spark.files;
 
-import java.util.Objects;
+import com.google.common.base.Throwables;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.failure.Symptoms;
@@ -40,7 +39,7 @@ public final class FullDisk {
     }
 
     private static Optional<RunException> own(Throwable failure) {
-        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        return Throwables.getCausalChain(failure).stream()
                 .filter(RunException.class::isInstance)
                 .map(RunException.class::cast)
                 .filter(own -> own.kind() == FailureKind.RESOURCE

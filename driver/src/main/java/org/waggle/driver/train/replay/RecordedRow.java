@@ -1,5 +1,8 @@
 package org.waggle.driver.train.replay;
 
+import com.google.common.primitives.Booleans;
+import com.google.common.primitives.Floats;
+import com.google.common.primitives.Ints;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -69,26 +72,14 @@ record RecordedRow(Row row) {
     }
 
     static int[] integers(Row row, String column) {
-        return row.<Integer>getList(row.fieldIndex(column)).stream()
-                .mapToInt(value -> value)
-                .toArray();
+        return Ints.toArray(row.<Integer>getList(row.fieldIndex(column)));
     }
 
     private float[] floats(String column) {
-        List<Float> values = row.getList(row.fieldIndex(column));
-        float[] array = new float[values.size()];
-        for (int i = 0; i < array.length; i++) {
-            array[i] = values.get(i);
-        }
-        return array;
+        return Floats.toArray(row.<Float>getList(row.fieldIndex(column)));
     }
 
     private boolean[] flags(String column) {
-        List<Boolean> values = row.getList(row.fieldIndex(column));
-        boolean[] array = new boolean[values.size()];
-        for (int i = 0; i < array.length; i++) {
-            array[i] = values.get(i);
-        }
-        return array;
+        return Booleans.toArray(row.getList(row.fieldIndex(column)));
     }
 }

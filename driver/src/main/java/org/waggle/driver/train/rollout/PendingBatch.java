@@ -28,12 +28,11 @@ final class PendingBatch implements Lookahead {
             return sampling.get();
         });
         // A new thread, unlike a pooled one, inherits the caller's job group and scheduler pool.
-        this.thread = new Thread(batch, "waggle-lookahead");
+        this.thread = Background.daemons("waggle-lookahead").newThread(batch);
     }
 
     static PendingBatch start(RunContext context, Supplier<Scored> sampling) {
         PendingBatch pending = new PendingBatch(context, sampling);
-        pending.thread.setDaemon(true);
         pending.thread.start();
         return pending;
     }

@@ -1,7 +1,6 @@
 package org.waggle.driver.train.stage;
 
 import java.io.Serializable;
-import java.util.ArrayList;
 import java.util.List;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.data.Completion;
@@ -57,10 +56,8 @@ public record SampleWriter(Header header, TrainingPlan plan, long updates, Seria
     }
 
     private int[] numbers(ScoredGroup group, Completion completion) {
-        List<Integer> numbers = new ArrayList<>();
-        for (int update : plan.updatesOf(group.group().id(), completion.sample())) {
-            numbers.add(Math.toIntExact(updates + plan.ordinal(update)));
-        }
-        return numbers.stream().mapToInt(Integer::intValue).toArray();
+        return plan.updatesOf(group.group().id(), completion.sample()).stream()
+                .mapToInt(update -> Math.toIntExact(updates + plan.ordinal(update)))
+                .toArray();
     }
 }

@@ -2,11 +2,9 @@ package org.waggle.driver.run.memory.estimate;
 
 import java.util.List;
 import java.util.stream.Stream;
-import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.recipe.NodeRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.TrainingSignal;
-import org.waggle.common.spi.Evaluator;
 import org.waggle.driver.train.phase.FirstProblems;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.policy.ModelSpec;
@@ -62,12 +60,6 @@ record PlannedModel(BaseModel base, int longestPrompt, List<BaseModel> reference
 
     /** Returns the tokens of the longest prompt with the longest completion. */
     int longestSequence(Recipe recipe) {
-        int completion = Stream.concat(
-                        recipe.phases().stream().flatMap(phase -> phase.sampling().stream()),
-                        recipe.evaluators().values().stream().map(Evaluator::sampling))
-                .mapToInt(SamplingSettings::maxTokens)
-                .max()
-                .orElse(0);
-        return spec().modality().withinContext((long) longestPrompt + completion);
+        return spec().modality().withinContext((long) longestPrompt + recipe.longestCompletion());
     }
 }

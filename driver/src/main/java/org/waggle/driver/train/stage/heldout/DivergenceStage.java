@@ -1,5 +1,6 @@
 package org.waggle.driver.train.stage.heldout;
 
+import com.google.common.collect.Lists;
 import java.io.Serializable;
 import java.util.Comparator;
 import java.util.List;
@@ -107,8 +108,7 @@ public record DivergenceStage(RunContext context, PhaseRecipe phase, Policies po
         ValidationRecipe settings = context.recipe().validation();
         boolean overBatches = settings.average() == ValidationRecipe.Average.BATCHES;
         BatchMeans means = new BatchMeans();
-        for (int from = 0; from < completions.size(); from += settings.batchSize()) {
-            List<Measured> batch = completions.subList(from, Math.min(completions.size(), from + settings.batchSize()));
+        for (List<Measured> batch : Lists.partition(completions, settings.batchSize())) {
             double size = batch.size();
             double tokens = batch.stream().mapToInt(Measured::tokens).sum();
             means.add(LOSS, batch.stream().mapToDouble(Measured::divergence).sum() / tokens, size);
