@@ -1,11 +1,13 @@
 package org.waggle.sql;
 
 import java.util.List;
+import org.waggle.common.data.Default;
+import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.failure.Secrets;
 import org.waggle.common.spi.NativeDependency;
-import org.waggle.common.spi.TableReader.Snapshot;
+import org.waggle.common.spi.TableReader;
 import org.waggle.common.storage.SqliteFiles;
 import org.waggle.common.storage.Storage;
 import org.waggle.sql.database.Database;
@@ -18,21 +20,33 @@ import org.waggle.sql.database.SqliteFile;
 import org.waggle.sql.database.SqliteImport;
 
 /** The recipe settings with which the SQL environment and the SQL reward choose a database. */
-record DatabaseKeys(List<String> tables, List<String> databases, String url, Engine engine, SqlLimits limits) {
-    static final String TABLES = "Spark tables or views (shop.orders), or paths of files or folders, whose tables are"
+interface DatabaseKeys extends TableReader {
+    @Default("[]")
+    @Doc("Spark tables or views (shop.orders), or paths of files or folders, whose tables are"
             + " named after them. They are copied to the run folder and queried by the engine. Or SQLite files, which"
-            + " SQLite queries. With url, tables of that database.";
-    static final String DATABASES = "Instead of tables: folders of SQLite files, as in Spider and BIRD. A row's column"
-            + " db_id chooses ID/ID.sqlite or ID.sqlite. They are copied to the run folder.";
-    static final String URL =
-            "JDBC URL of a database to query instead of DuckDB. Write secrets as ${NAME}, which is read"
-                    + " from the environment of the driver and the executors.";
-    static final String ENGINE =
-            "Database that queries Spark tables and data files. Choose sqlite for references in its"
-                    + " dialect, such as Spider's. SQLite files are always queried by SQLite.";
-    static final String LIMITS = "Limits on tables and queries.";
+            + " SQLite queries. With url, tables of that database.")
+    List<String> tables();
 
-    void validate() {
+    @Default("[]")
+    @Doc("Instead of tables: folders of SQLite files, as in Spider and BIRD. A row's column"
+            + " db_id chooses ID/ID.sqlite or ID.sqlite. They are copied to the run folder.")
+    List<String> databases();
+
+    @Default("''")
+    @Doc("JDBC URL of a database to query instead of DuckDB. Write secrets as ${NAME}, which is read"
+            + " from the environment of the driver and the executors.")
+    String url();
+
+    @Default("duckdb")
+    @Doc("Database that queries Spark tables and data files. Choose sqlite for references in its"
+            + " dialect, such as Spider's. SQLite files are always queried by SQLite.")
+    Engine engine();
+
+    @Default("{}")
+    @Doc("Limits on tables and queries.")
+    SqlLimits limits();
+
+    static void check(List<String> tables, List<String> databases, String url, Engine engine) {
         Check.that(tables.stream().noneMatch(String::isBlank), "tables", tables, "must not have an empty name");
         Check.that(
                 databases.stream().noneMatch(String::isBlank), "databases", databases, "must not have an empty path");
@@ -45,25 +59,37 @@ record DatabaseKeys(List<String> tables, List<String> databases, String url, Eng
                 "cannot be combined with tables or url");
     }
 
-    /** Returns whether no tables, database folders or URL are set. */
-    boolean areEmpty() {
-        return tables.isEmpty() && databases.isEmpty() && url.isEmpty();
+    /** Returns whether tables, database folders or a URL are set. */
+    default boolean hasOwnDatabase() {
+        return !tables().isEmpty() || !databases().isEmpty() || !url().isEmpty();
     }
 
-    List<String> sparkTables() {
-        return url.isEmpty() ? tables : List.of();
+    @Override
+    default List<String> sqliteFolders() {
+        return databases();
     }
 
-    /** Returns the libraries of the database that {@link #bind} will choose. */
-    List<NativeDependency> libraries(Storage storage) {
-        if (areEmpty() || !url.isEmpty()) {
+    @Override
+    default long maxTableRows() {
+        return limits().maxTableRows();
+    }
+
+    @Override
+    default List<String> sparkTables() {
+        return url().isEmpty() ? tables() : List.of();
+    }
+
+    /** Returns the libraries of the database that {@link #databasesOver} will choose. */
+    @Override
+    default List<NativeDependency> nativeDependencies(Storage storage) {
+        if (!hasOwnDatabase() || !url().isEmpty()) {
             return List.of();
         }
-        if (tables.stream().allMatch(table -> isSqliteFile(storage, table))) {
+        if (tables().stream().allMatch(table -> isSqliteFile(storage, table))) {
             return List.of(EngineLibrary.SQLITE);
         }
         // DuckDB reads the Parquet snapshots for either engine.
-        return engine == Engine.SQLITE
+        return engine() == Engine.SQLITE
                 ? List.of(EngineLibrary.DUCKDB, EngineLibrary.SQLITE)
                 : List.of(EngineLibrary.DUCKDB);
     }
@@ -73,13 +99,15 @@ record DatabaseKeys(List<String> tables, List<String> databases, String url, Eng
         return !table.contains("`") && SqliteFiles.isDatabase(storage, storage.qualified(table));
     }
 
-    Databases bind(List<Snapshot> snapshots) {
-        return databases.isEmpty() ? new Databases.Shared(database(snapshots)) : new SqliteFolders(snapshots, limits);
+    default Databases databasesOver(List<Snapshot> snapshots) {
+        return databases().isEmpty()
+                ? new Databases.Shared(database(snapshots))
+                : new SqliteFolders(snapshots, limits());
     }
 
     private Database database(List<Snapshot> snapshots) {
-        if (!url.isEmpty()) {
-            return new JdbcDatabase(url, tables, limits);
+        if (!url().isEmpty()) {
+            return new JdbcDatabase(url(), tables(), limits());
         }
         List<SqliteFile> files = snapshots.stream()
                 .filter(table -> table.format() == Snapshot.Format.SQLITE)
@@ -87,15 +115,15 @@ record DatabaseKeys(List<String> tables, List<String> databases, String url, Eng
                         new SqliteFile(table, table.name().get(0), table.files().get(0)))
                 .toList();
         if (files.isEmpty()) {
-            return engine == Engine.SQLITE ? new SqliteImport(snapshots, limits) : new DuckDb(snapshots, limits);
+            return engine() == Engine.SQLITE ? new SqliteImport(snapshots, limits()) : new DuckDb(snapshots, limits());
         }
         if (files.size() < snapshots.size()) {
             throw RunException.input(
                     "Invalid tables: %s (SQLite files cannot be queried together with other tables; import those into"
                             + " a SQLite file)",
-                    tables);
+                    tables());
         }
-        return new Sqlite(files, limits);
+        return new Sqlite(files, limits());
     }
 
     static RunException unbound(String component) {

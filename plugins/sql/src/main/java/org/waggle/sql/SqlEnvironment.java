@@ -9,24 +9,19 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Episode;
-import org.waggle.common.spi.NativeDependency;
 import org.waggle.common.spi.Resource;
-import org.waggle.common.spi.TableReader;
-import org.waggle.common.storage.Storage;
 import org.waggle.sql.database.SqlLimits;
 
 /** The settings of {@link SqlEpisodes}. */
 @Doc("A database that the policy explores with the tool query. The system message lists the tables; a turn without a"
         + " call is the final answer.")
 public record SqlEnvironment(
-        @Default("[]") @Resource(value = Resource.Kind.TABLE, unless = "url") @Doc(DatabaseKeys.TABLES)
+        @Resource(value = Resource.Kind.TABLE, unless = "url")
         List<String> tables,
 
-        @Default("[]") @Resource(Resource.Kind.TABLE) @Doc(DatabaseKeys.DATABASES)
-        List<String> databases,
-
-        @Default("''") @Doc(DatabaseKeys.URL) String url,
-        @Default("duckdb") @Doc(DatabaseKeys.ENGINE) Engine engine,
+        @Resource(Resource.Kind.TABLE) List<String> databases,
+        String url,
+        Engine engine,
 
         @Default("Answer with one SQL query.") @Doc("Text that precedes the table schemas in the system message.")
         String instruction,
@@ -34,8 +29,8 @@ public record SqlEnvironment(
         @Default("10") @Doc("Number of result rows that the tool shows, >= 1.")
         int shownRows,
 
-        @Default("{}") @Doc(DatabaseKeys.LIMITS) SqlLimits limits)
-        implements Environment, TableReader {
+        SqlLimits limits)
+        implements Environment, DatabaseKeys {
     public SqlEnvironment {
         tables = List.copyOf(tables);
         databases = List.copyOf(databases);
@@ -45,36 +40,12 @@ public record SqlEnvironment(
                 tables,
                 "must name at least one table, unless databases is set");
         Check.that(shownRows >= 1, "shown-rows", shownRows, "must be >= 1");
-        new DatabaseKeys(tables, databases, url, engine, limits).validate();
-    }
-
-    private DatabaseKeys keys() {
-        return new DatabaseKeys(tables, databases, url, engine, limits);
-    }
-
-    @Override
-    public List<String> sparkTables() {
-        return keys().sparkTables();
-    }
-
-    @Override
-    public List<NativeDependency> nativeDependencies(Storage storage) {
-        return keys().libraries(storage);
-    }
-
-    @Override
-    public List<String> sqliteFolders() {
-        return databases;
-    }
-
-    @Override
-    public long maxTableRows() {
-        return limits.maxTableRows();
+        DatabaseKeys.check(tables, databases, url, engine);
     }
 
     @Override
     public Environment bind(List<Snapshot> snapshots, Environment none) {
-        return SqlEpisodes.of(keys().bind(snapshots), instruction, shownRows);
+        return SqlEpisodes.of(databasesOver(snapshots), instruction, shownRows);
     }
 
     @Override
