@@ -26,8 +26,11 @@ import org.waggle.driver.dataset.snapshot.SnapshotTask;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.executor.prompt.image.ProblemImages;
 import org.waggle.executor.prompt.task.BadRowAction;
+import org.waggle.executor.prompt.task.Decontamination;
 import org.waggle.executor.prompt.task.HeldOut;
+import org.waggle.executor.prompt.task.Preprocessing;
 import org.waggle.executor.prompt.task.Table;
+import org.waggle.executor.text.tokenizer.Truncation;
 
 /** The images of Spark's sources reach a snapshot. The differential suite trains on them. */
 @ExtendWith(SharedSpark.class)
@@ -65,7 +68,10 @@ class PromptImagesIT {
                 new HeldOut.Share(0),
                 0,
                 BadRowAction.REFUSE,
-                BadRowAction.REFUSE);
+                BadRowAction.REFUSE,
+                new Decontamination.None(),
+                Truncation.NONE,
+                new Preprocessing.Standard());
         return (SnapshotTask) Datasets.opened(
                 JavaSparkContext.fromSparkContext(SharedSpark.session().sparkContext()),
                 table,

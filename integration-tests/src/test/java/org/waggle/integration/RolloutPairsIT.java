@@ -28,9 +28,12 @@ import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.train.phase.PhasePlugin;
 import org.waggle.executor.prompt.task.BadRowAction;
+import org.waggle.executor.prompt.task.Decontamination;
 import org.waggle.executor.prompt.task.HeldOut;
+import org.waggle.executor.prompt.task.Preprocessing;
 import org.waggle.executor.prompt.task.Query;
 import org.waggle.executor.prompt.task.Table;
+import org.waggle.executor.text.tokenizer.Truncation;
 import org.yaml.snakeyaml.Yaml;
 
 /** What queries see of two samples of a problem, and the methods that stand on it. */
@@ -147,7 +150,10 @@ class RolloutPairsIT {
                 new HeldOut.Share(0),
                 9,
                 BadRowAction.DROP,
-                BadRowAction.REFUSE);
+                BadRowAction.REFUSE,
+                new Decontamination.None(),
+                Truncation.NONE,
+                new Preprocessing.Standard());
         Task opened = Datasets.opened(
                 new JavaSparkContext(spark.sparkContext()),
                 table,

@@ -18,7 +18,6 @@ import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.prompt.Prompts;
 import org.waggle.executor.prompt.TokenizerEdits;
 import org.waggle.executor.prompt.task.BadRowAction;
-import org.waggle.executor.prompt.task.HeldOut;
 import org.waggle.executor.prompt.task.Packing;
 import org.waggle.executor.prompt.task.Preprocessing;
 import org.waggle.executor.prompt.task.Table;
@@ -56,8 +55,7 @@ public final class ExampleTokens {
         Tokenizer own = TokenizerCache.prompts(files, plain).tokenizer();
         prompts = TokenizerCache.prompts(TokenizerEdits.applied(files, eosToken, chatTemplate, own), plain);
         reader = new TrlReader(
-                new Table(
-                        "rows", "", columns, Map.of(), new HeldOut.Share(0), 0, BadRowAction.DROP, BadRowAction.REFUSE),
+                Table.ofRows(columns, 0, BadRowAction.DROP),
                 rules,
                 new RequiredColumns(true, false, false, new TreeMap<>(), new TreeMap<>()));
     }

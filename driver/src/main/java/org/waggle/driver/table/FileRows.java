@@ -28,7 +28,6 @@ import org.waggle.driver.dataset.source.TableSchemaInference;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.executor.prompt.task.BadRowAction;
 import org.waggle.executor.prompt.task.DataFormat;
-import org.waggle.executor.prompt.task.HeldOut;
 import org.waggle.executor.prompt.task.RowTask;
 
 /** The rows of the data files that training would read from a path. */
@@ -96,15 +95,8 @@ public final class FileRows {
     }
 
     private org.waggle.executor.prompt.task.Dataset task(Map<String, String> columns) {
-        return new org.waggle.executor.prompt.task.Dataset(
-                path,
-                format,
-                columns,
-                Map.of(),
-                new HeldOut.Share(0),
-                Integer.MAX_VALUE,
-                BadRowAction.REFUSE,
-                BadRowAction.REFUSE);
+        return org.waggle.executor.prompt.task.Dataset.whole(
+                path, format, columns, BadRowAction.REFUSE, BadRowAction.REFUSE);
     }
 
     private record Decoding(RowDecoder decoder, SerializableStorage hadoop)

@@ -4,7 +4,10 @@ import java.util.Map;
 import org.waggle.executor.prompt.task.BadRowAction;
 import org.waggle.executor.prompt.task.DataFormat;
 import org.waggle.executor.prompt.task.Dataset;
+import org.waggle.executor.prompt.task.Decontamination;
 import org.waggle.executor.prompt.task.HeldOut;
+import org.waggle.executor.prompt.task.Preprocessing;
+import org.waggle.executor.text.tokenizer.Truncation;
 
 /** Builds dataset settings for tests. */
 public final class Settings {
@@ -23,6 +26,9 @@ public final class Settings {
                 new HeldOut.Share(0.1),
                 100,
                 BadRowAction.REFUSE,
-                BadRowAction.REFUSE);
+                BadRowAction.REFUSE,
+                new Decontamination.None(),
+                Truncation.NONE,
+                new Preprocessing.Standard());
     }
 }

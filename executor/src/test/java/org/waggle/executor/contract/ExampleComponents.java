@@ -129,7 +129,10 @@ final class ExampleComponents {
                     new HeldOut.Share(0.1),
                     512,
                     BadRowAction.DROP,
-                    BadRowAction.REFUSE),
+                    BadRowAction.REFUSE,
+                    new Decontamination.None(),
+                    Truncation.NONE,
+                    new Preprocessing.Standard()),
             new HeldOut.Share(0.1),
             new HeldOut.Count(50),
             new Table(
@@ -140,7 +143,10 @@ final class ExampleComponents {
                     new HeldOut.Rows("", "SELECT * FROM tests"),
                     512,
                     BadRowAction.DROP,
-                    BadRowAction.REFUSE),
+                    BadRowAction.REFUSE,
+                    new Decontamination.None(),
+                    Truncation.NONE,
+                    new Preprocessing.Standard()),
             new Query(
                     "SELECT prompt, completion FROM rollouts",
                     Map.of("prompt", "prompt", "completion", "completion"),

@@ -15,7 +15,6 @@ import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.executor.prompt.task.BadRowAction;
-import org.waggle.executor.prompt.task.HeldOut;
 import org.waggle.executor.prompt.task.RowTask;
 import org.waggle.executor.prompt.task.Table;
 import org.waggle.executor.text.tokenizer.ReservedExtra;
@@ -192,15 +191,7 @@ public record InferenceRows(String prompt, Map<String, String> parts, boolean ha
         if (!prompt.isEmpty()) {
             columns.put(isText ? RowTask.PROMPT : RowTask.MESSAGES, prompt);
         }
-        return new Table(
-                "rows",
-                "",
-                columns,
-                Map.of(),
-                new HeldOut.Share(0),
-                Integer.MAX_VALUE,
-                BadRowAction.REFUSE,
-                BadRowAction.REFUSE);
+        return Table.ofRows(columns, Integer.MAX_VALUE, BadRowAction.REFUSE);
     }
 
     private JsonNode value(JsonNode row) throws BadRow {

@@ -16,7 +16,6 @@ import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.dataset.validation.ValidatedRows;
 import org.waggle.executor.prompt.task.DataFormat;
 import org.waggle.executor.prompt.task.DerivedTask;
-import org.waggle.executor.prompt.task.HeldOut;
 import org.waggle.executor.prompt.task.RowTask;
 
 /**
@@ -47,13 +46,10 @@ record EvaluationQuestions(Snapshot snapshot) {
 
     private Dataset<Row> files(String path) {
         DataFormat format = new FileSchemaInference(snapshot.storage(), path).format();
-        RowTask settings = new org.waggle.executor.prompt.task.Dataset(
+        RowTask settings = org.waggle.executor.prompt.task.Dataset.whole(
                 path,
                 format,
                 questionOnly(snapshot.origins().columns(path, format, () -> false)),
-                Map.of(),
-                new HeldOut.Share(0),
-                Integer.MAX_VALUE,
                 snapshot.settings().tooLong(),
                 snapshot.settings().invalid());
         Snapshot questions = new Snapshot(snapshot.spark(), settings, null, RequiredColumns.NONE);

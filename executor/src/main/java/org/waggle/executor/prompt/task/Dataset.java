@@ -40,23 +40,16 @@ public record Dataset(
         extract = Collections.unmodifiableMap(new TreeMap<>(extract));
     }
 
-    /** Creates a dataset without decontamination. */
-    public Dataset(
-            String path,
-            DataFormat format,
-            Map<String, String> columns,
-            Map<String, String> extract,
-            HeldOut heldOut,
-            int maxTokens,
-            BadRowAction tooLong,
-            BadRowAction invalid) {
-        this(
+    /** Returns a dataset that is read whole: without a held-out split, a length limit or decontamination. */
+    public static Dataset whole(
+            String path, DataFormat format, Map<String, String> columns, BadRowAction tooLong, BadRowAction invalid) {
+        return new Dataset(
                 path,
                 format,
                 columns,
-                extract,
-                heldOut,
-                maxTokens,
+                Map.of(),
+                new HeldOut.Share(0),
+                Integer.MAX_VALUE,
                 tooLong,
                 invalid,
                 new Decontamination.None(),

@@ -38,25 +38,17 @@ public record Table(
         extract = Collections.unmodifiableMap(new TreeMap<>(extract));
     }
 
-    /** Creates a table task without decontamination. */
-    public Table(
-            String name,
-            String sql,
-            Map<String, String> columns,
-            Map<String, String> extract,
-            HeldOut heldOut,
-            int maxTokens,
-            BadRowAction tooLong,
-            BadRowAction invalid) {
-        this(
-                name,
-                sql,
+    /** Returns the settings for decoding rows that the caller supplies. An invalid row is refused. */
+    public static Table ofRows(Map<String, String> columns, int maxTokens, BadRowAction tooLong) {
+        return new Table(
+                "rows",
+                "",
                 columns,
-                extract,
-                heldOut,
+                Map.of(),
+                new HeldOut.Share(0),
                 maxTokens,
                 tooLong,
-                invalid,
+                BadRowAction.REFUSE,
                 new Decontamination.None(),
                 Truncation.NONE,
                 new Preprocessing.Standard());

@@ -9,6 +9,7 @@ import org.waggle.common.data.Preference;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
+import org.waggle.executor.text.tokenizer.Truncation;
 
 class DatasetTest {
     private static Dataset dataset(Map<String, String> columns, Map<String, String> extract, double share) {
@@ -20,7 +21,10 @@ class DatasetTest {
                 new HeldOut.Share(share),
                 8,
                 BadRowAction.DROP,
-                BadRowAction.REFUSE);
+                BadRowAction.REFUSE,
+                new Decontamination.None(),
+                Truncation.NONE,
+                new Preprocessing.Standard());
     }
 
     private static Dataset dataset(String... names) {
@@ -90,7 +94,10 @@ class DatasetTest {
                         new HeldOut.Share(0),
                         8,
                         BadRowAction.DROP,
-                        BadRowAction.DROP))
+                        BadRowAction.DROP,
+                        new Decontamination.None(),
+                        Truncation.NONE,
+                        new Preprocessing.Standard()))
                 .hasMessage("Invalid path: '' (must name files)");
         assertThatThrownBy(() -> new Dataset(
                         "x",
@@ -100,7 +107,10 @@ class DatasetTest {
                         new HeldOut.Share(0),
                         -1,
                         BadRowAction.DROP,
-                        BadRowAction.DROP))
+                        BadRowAction.DROP,
+                        new Decontamination.None(),
+                        Truncation.NONE,
+                        new Preprocessing.Standard()))
                 .hasMessage("Invalid max-tokens: -1 (must be >= 1, or 0 for no limit)");
     }
 
