@@ -4,7 +4,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * One reward channel's scores for a group.
@@ -31,6 +33,16 @@ public record Scores(double[] values, double[][] steps, List<Remark> remarks) {
     /** Creates one score per completion, without process rewards or remarks. */
     public static Scores of(double... values) {
         return new Scores(values, new double[values.length][0]);
+    }
+
+    /** Creates scores that are the sums of their process rewards, which are given as [completions][steps]. */
+    public static Scores ofSteps(Stream<double[]> completions) {
+        double[][] steps = completions.toArray(double[][]::new);
+        return new Scores(
+                Stream.of(steps)
+                        .mapToDouble(each -> DoubleStream.of(each).sum())
+                        .toArray(),
+                steps);
     }
 
     /** Returns the scores of a reward that applies to none of a group's completions. */

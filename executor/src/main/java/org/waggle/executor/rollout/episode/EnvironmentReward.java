@@ -2,8 +2,6 @@ package org.waggle.executor.rollout.episode;
 
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.DoubleStream;
-import java.util.stream.Stream;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
@@ -26,12 +24,7 @@ public record EnvironmentReward(
         implements Reward {
     @Override
     public Scores score(Group group, StepContext context) {
-        double[][] turns = group.completions().stream().map(this::byTurn).toArray(double[][]::new);
-        return new Scores(
-                Stream.of(turns)
-                        .mapToDouble(each -> DoubleStream.of(each).sum())
-                        .toArray(),
-                turns);
+        return Scores.ofSteps(group.completions().stream().map(this::byTurn));
     }
 
     private double[] byTurn(Completion completion) {

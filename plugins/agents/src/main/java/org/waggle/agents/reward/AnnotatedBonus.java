@@ -118,7 +118,7 @@ public record AnnotatedBonus(
     public Scores score(Group group, byte[] state, StepContext context) {
         State known = State.of(state);
         Predicate<String> isHelpful = helpful(known);
-        Scores scores = TurnScores.of(group.completions().stream().map(episode -> {
+        Scores scores = Scores.ofSteps(group.completions().stream().map(episode -> {
             Map<String, Integer> counts = new HashMap<>();
             return TurnTexts.of(episode).stream()
                     .mapToDouble(text -> !text.isEmpty() && isHelpful.test(text)

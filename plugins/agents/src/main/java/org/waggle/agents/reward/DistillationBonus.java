@@ -82,7 +82,7 @@ public record DistillationBonus(
     public Scores score(Group group, byte[] state, StepContext context) {
         Function<String, Double> bonus = state.length == 0 ? text -> 0.0 : normalized(Bytes.read(state, State.class));
         Map<String, Double> known = new HashMap<>(Map.of("", 0.0));
-        return TurnScores.of(group.completions().stream()
+        return Scores.ofSteps(group.completions().stream()
                 .map(episode -> TurnTexts.of(episode).stream()
                         .mapToDouble(text -> known.computeIfAbsent(text, bonus))
                         .toArray()));

@@ -35,7 +35,7 @@ public record ScoreIncrements(
 
     @Override
     public Scores score(Group group, StepContext context) {
-        return TurnScores.of(
+        return Scores.ofSteps(
                 Stream.of(new EnvironmentReward(name).score(group, context).steps())
                         .map(this::normalized));
     }
