@@ -1,10 +1,6 @@
 package org.waggle.executor.prompt;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +9,7 @@ import java.util.function.Function;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.Json;
 
 /** Converts tool calls from OpenAI's wire format to the form that chat templates expect. */
 final class OpenAiToolCalls {
@@ -26,8 +23,6 @@ final class OpenAiToolCalls {
 
     private static final String FUNCTION = "function";
     private static final String LEGACY_CALL = "function_call";
-    private static final ObjectReader JSON =
-            new ObjectMapper().reader().with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
     private OpenAiToolCalls() {}
 
@@ -94,12 +89,10 @@ final class OpenAiToolCalls {
         if (!arguments.isTextual()) {
             return arguments;
         }
-        try {
-            String text = arguments.textValue();
-            return JSON.readTree(text.isBlank() ? "{}" : text) instanceof ObjectNode object ? object : arguments;
-        } catch (JsonProcessingException e) {
-            return arguments;
-        }
+        String text = arguments.textValue();
+        return Json.tryParse(text.isBlank() ? "{}" : text)
+                .filter(JsonNode::isObject)
+                .orElse(arguments);
     }
 
     /** Returns the objects that hold the name and arguments of each call in a chat; not copies. */

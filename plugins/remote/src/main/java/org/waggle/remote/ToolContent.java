@@ -1,6 +1,5 @@
 package org.waggle.remote;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Comparator;
 import java.util.List;
@@ -43,11 +42,10 @@ public record ToolContent(JsonNode blocks, JsonNode structured) {
     }
 
     private static boolean spells(String text, JsonNode value) {
-        try {
-            return text.equals(value.textValue()) || Json.parse(text).equals(BY_VALUE, value);
-        } catch (JsonProcessingException e) {
-            return false;
-        }
+        return text.equals(value.textValue())
+                || Json.tryParse(text)
+                        .filter(parsed -> parsed.equals(BY_VALUE, value))
+                        .isPresent();
     }
 
     private static String text(JsonNode block) {

@@ -1,7 +1,5 @@
 package org.waggle.executor.engine.config;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Locale;
@@ -16,6 +14,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.EncoderInput;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.executor.engine.ScoredToken;
+import org.waggle.executor.text.tokenizer.UntrustedJson;
 
 /** The keys of {@code config.json} that describe a reward model's head and pooling. Immutable. */
 public final class ClassifierConfig {
@@ -28,7 +27,6 @@ public final class ClassifierConfig {
     private static final String LABELS = "id2label";
     private static final String PROBLEM = "problem_type";
     private static final String REGRESSION = "regression";
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final ObjectNode root;
 
@@ -42,12 +40,8 @@ public final class ClassifierConfig {
      * @throws RunException if it is not a JSON object
      */
     public static ClassifierConfig of(Map<String, String> files) {
-        try {
-            if (JSON.readTree(files.getOrDefault(FILE, "{}")) instanceof ObjectNode root) {
-                return new ClassifierConfig(root);
-            }
-        } catch (JsonProcessingException e) {
-            throw RunException.input("Cannot read %s: not JSON (%s)", FILE, e.getOriginalMessage());
+        if (UntrustedJson.tree(files.getOrDefault(FILE, "{}"), FILE) instanceof ObjectNode root) {
+            return new ClassifierConfig(root);
         }
         throw RunException.input("Cannot read %s: not a JSON object", FILE);
     }

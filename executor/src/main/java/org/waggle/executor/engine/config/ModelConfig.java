@@ -2,7 +2,6 @@ package org.waggle.executor.engine.config;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import org.waggle.common.architecture.Architecture;
@@ -12,13 +11,14 @@ import org.waggle.common.architecture.Network;
 import org.waggle.common.failure.RunException;
 import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.network.NetworkShape;
+import org.waggle.executor.text.tokenizer.UntrustedJson;
 
 /**
  * Converts between a {@link TextShape} and the {@code config.json} of Hugging Face transformers 4 or 5. Unsupported
  * settings are rejected by name rather than computed incorrectly.
  */
 public final class ModelConfig {
-    private static final ObjectMapper JSON = new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
+    private static final ObjectMapper JSON = new ObjectMapper();
 
     private ModelConfig() {}
 
@@ -31,9 +31,7 @@ public final class ModelConfig {
      */
     public static TextShape read(String json, String where) {
         try {
-            return shape(new ConfigNode(JSON.readTree(json), where));
-        } catch (JsonProcessingException e) {
-            throw RunException.input("Cannot read %s: not JSON (%s)", where, e.getOriginalMessage());
+            return shape(new ConfigNode(UntrustedJson.tree(json, where), where));
         } catch (IllegalArgumentException | ArithmeticException e) {
             throw RunException.input("Cannot read %s: %s", where, String.valueOf(e.getMessage()));
         }
@@ -41,31 +39,32 @@ public final class ModelConfig {
 
     /** Returns the configuration with another weight dtype; unchanged unless it declares a different one. */
     public static String withDtype(String json, String dtype) {
-        try {
-            ObjectNode config = (ObjectNode) JSON.readTree(json);
-            // Transformers 4 reads one key, 5 the other.
-            List<String> keys = List.of("dtype", "torch_dtype");
-            List<ObjectNode> nodes = List.of(config, (ObjectNode) Multimodal.textKeys(config));
-            if (nodes.stream()
-                    .flatMap(node -> keys.stream().map(node::path))
-                    .allMatch(stored -> stored.asText(dtype).equals(dtype))) {
-                return json;
-            }
-            nodes.forEach(node -> keys.forEach(key -> node.put(key, dtype)));
-            return config.toPrettyString() + "\n";
-        } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException("Invalid configuration: not JSON", e);
+        ObjectNode config = parsed(json);
+        // Transformers 4 reads one key, 5 the other.
+        List<String> keys = List.of("dtype", "torch_dtype");
+        List<ObjectNode> nodes = List.of(config, (ObjectNode) Multimodal.textKeys(config));
+        if (nodes.stream()
+                .flatMap(node -> keys.stream().map(node::path))
+                .allMatch(stored -> stored.asText(dtype).equals(dtype))) {
+            return json;
         }
+        nodes.forEach(node -> keys.forEach(key -> node.put(key, dtype)));
+        return config.toPrettyString() + "\n";
     }
 
     /** Returns the configuration with an LM head that is separate from the embeddings. */
     public static String untied(String json) {
+        ObjectNode config = parsed(json);
+        List.of(config, (ObjectNode) Multimodal.textKeys(config))
+                // Transformers lets the key's older name win.
+                .forEach(node -> node.put("tie_word_embeddings", false).remove("tie_embedding"));
+        return config.toPrettyString() + "\n";
+    }
+
+    /** Parses a configuration that {@link #read} has accepted, in order to edit it. */
+    static ObjectNode parsed(String json) {
         try {
-            ObjectNode config = (ObjectNode) JSON.readTree(json);
-            List.of(config, (ObjectNode) Multimodal.textKeys(config))
-                    // Transformers lets the key's older name win.
-                    .forEach(node -> node.put("tie_word_embeddings", false).remove("tie_embedding"));
-            return config.toPrettyString() + "\n";
+            return (ObjectNode) JSON.readTree(json);
         } catch (JsonProcessingException e) {
             throw new IllegalArgumentException("Invalid configuration: not JSON", e);
         }

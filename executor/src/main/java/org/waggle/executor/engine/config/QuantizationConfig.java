@@ -1,7 +1,5 @@
 package org.waggle.executor.engine.config;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Optional;
@@ -73,16 +71,12 @@ public final class QuantizationConfig {
 
     /** Returns a valid configuration for the dequantized weights; unchanged if it names no quantization. */
     public static String removed(String json) {
-        try {
-            ObjectNode config = (ObjectNode) new ObjectMapper().readTree(json);
-            List<ObjectNode> nodes = List.of(config, (ObjectNode) Multimodal.textKeys(config));
-            if (nodes.stream().noneMatch(node -> node.hasNonNull(KEY))) {
-                return json;
-            }
-            nodes.forEach(node -> node.remove(List.of(KEY, "_pre_quantization_dtype")));
-            return config.toPrettyString() + "\n";
-        } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException("Invalid configuration: not JSON", e);
+        ObjectNode config = ModelConfig.parsed(json);
+        List<ObjectNode> nodes = List.of(config, (ObjectNode) Multimodal.textKeys(config));
+        if (nodes.stream().noneMatch(node -> node.hasNonNull(KEY))) {
+            return json;
         }
+        nodes.forEach(node -> node.remove(List.of(KEY, "_pre_quantization_dtype")));
+        return config.toPrettyString() + "\n";
     }
 }

@@ -1,6 +1,5 @@
 package org.waggle.agents.eef;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
@@ -52,13 +51,11 @@ record Expert(String column, int maxTurns) {
             throw RunException.input(
                     "Missing value: %s (map the expert's actions to this name in task.columns)", column);
         }
-        try {
-            JsonNode actions = Json.parse(json);
-            Check.that(actions.isArray(), column, json, "must be a list of actions");
-            return Json.elements(actions).map(this::action).toList();
-        } catch (JsonProcessingException e) {
-            throw RunException.input("Invalid %s: %.200s (must be a JSON list of actions)", column, json);
-        }
+        JsonNode actions = Json.tryParse(json)
+                .orElseThrow(
+                        () -> RunException.input("Invalid %s: %.200s (must be a JSON list of actions)", column, json));
+        Check.that(actions.isArray(), column, json, "must be a list of actions");
+        return Json.elements(actions).map(this::action).toList();
     }
 
     private Action action(JsonNode entry) {

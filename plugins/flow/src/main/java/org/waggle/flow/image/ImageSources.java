@@ -1,6 +1,5 @@
 package org.waggle.flow.image;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Base64;
 import java.util.stream.IntStream;
@@ -79,19 +78,15 @@ public final class ImageSources {
     }
 
     private static Image point(String text) {
-        try {
-            JsonNode list = Json.parse(text);
-            float[] values = new float[list.size()];
-            for (int i = 0; i < values.length; i++) {
-                values[i] = list.get(i).isNumber() ? list.get(i).floatValue() : Float.NaN;
-            }
-            if (IntStream.range(0, values.length).allMatch(i -> Float.isFinite(values[i]))) {
-                return Image.point(values);
-            }
-            throw invalidPoint(text);
-        } catch (JsonProcessingException e) {
-            throw invalidPoint(text);
+        JsonNode list = Json.tryParse(text).orElseThrow(() -> invalidPoint(text));
+        float[] values = new float[list.size()];
+        for (int i = 0; i < values.length; i++) {
+            values[i] = list.get(i).isNumber() ? list.get(i).floatValue() : Float.NaN;
         }
+        if (IntStream.range(0, values.length).allMatch(i -> Float.isFinite(values[i]))) {
+            return Image.point(values);
+        }
+        throw invalidPoint(text);
     }
 
     private static RunException invalidPoint(String text) {
