@@ -2,6 +2,8 @@ package org.waggle.testbeds;
 
 import java.util.Optional;
 import java.util.function.Function;
+import org.waggle.common.data.Default;
+import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
@@ -18,6 +20,8 @@ public interface SampledTask extends Task {
     String draws();
 
     /** Number of held-out problems. */
+    @Default("256")
+    @Doc("Size of the held-out set. The set does not depend on the seed.")
     long heldOut();
 
     /** Returns the fraction of all possible questions that is held out, in (0, 0.5]. */

@@ -35,7 +35,6 @@ public record Typos(
         @Default("0.9") @Doc("Probability that an SFT completion mistypes the alphabet's last letter, in [0, 1].")
         double demonstrationNoise,
 
-        @Default("256") @Doc("Size of the held-out set. The set does not depend on the seed.")
         long heldOut,
 
         @Default("0.1") @Doc("Fraction of words to hold out, in (0, 0.5].")

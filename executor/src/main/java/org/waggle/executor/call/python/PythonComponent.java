@@ -1,6 +1,8 @@
 package org.waggle.executor.call.python;
 
 import java.util.List;
+import org.waggle.common.data.Default;
+import org.waggle.common.data.Doc;
 
 /** A component whose Python code a run stores and sends to the executors. */
 public interface PythonComponent {
@@ -8,6 +10,8 @@ public interface PythonComponent {
     String file();
 
     /** Returns the Python interpreter; empty for the default. */
+    @Default("''")
+    @Doc("The Python interpreter; if empty, spark.pyspark.python, PYSPARK_PYTHON, the driver's Python or python3.")
     String executable();
 
     /** Returns the names of the Python functions and classes that the component uses; at least one. */

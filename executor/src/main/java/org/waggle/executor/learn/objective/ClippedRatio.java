@@ -30,14 +30,12 @@ public record ClippedRatio(
         @Default("0.2") @Doc("Upper clip range, > 0: the importance ratio is clipped at 1 + clip-high.")
         double clipHigh,
 
-        @Default("0")
         @Auto(Choice.KL_COEFFICIENT)
         @Doc("KL coefficient (beta), >= 0; 0 needs no reference model. auto is 0.05 with a reward model or an LLM"
                 + " judge, else 0.")
         double klCoefficient,
 
-        @Default("false") @Doc(KlPenalty.BIAS_CORRECTION) boolean klBiasCorrection,
-
+        boolean klBiasCorrection,
         KlEstimator klEstimator)
         implements TokenObjective, AdvantageWeighted, KlPenalized {
     public ClippedRatio {

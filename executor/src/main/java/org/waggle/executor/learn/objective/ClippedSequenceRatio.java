@@ -30,10 +30,8 @@ public record ClippedSequenceRatio(
         @Default("4e-4") @Doc("Upper clip range, > 0: the importance ratio is clipped at 1 + clip-high.")
         double clipHigh,
 
-        @Default("0") @Doc("KL coefficient (beta), >= 0; 0 needs no reference model.")
         double klCoefficient,
-
-        @Default("false") @Doc(KlPenalty.BIAS_CORRECTION) boolean klBiasCorrection,
+        boolean klBiasCorrection,
 
         @Default("true")
         @Doc("Whether the ratio is the geometric mean of the tokens' ratios (GSPO) rather than their product (RLOO).")

@@ -24,11 +24,8 @@ public record ClippedWeight(
         @Default("5") @Doc("Cap on a token's importance weight, > 0.")
         double ratioCap,
 
-        @Default("0") @Doc("KL coefficient (beta), >= 0; 0 needs no reference model.")
         double klCoefficient,
-
-        @Default("false") @Doc(KlPenalty.BIAS_CORRECTION) boolean klBiasCorrection,
-
+        boolean klBiasCorrection,
         KlEstimator klEstimator)
         implements TokenObjective, AdvantageWeighted, KlPenalized {
     public ClippedWeight {

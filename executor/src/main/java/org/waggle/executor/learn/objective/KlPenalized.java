@@ -6,8 +6,13 @@ import org.waggle.common.spi.Objective;
 
 /** An objective with an optional {@link KlPenalty}, which is all that it needs a reference policy for. */
 interface KlPenalized extends Objective {
+    @Default("0")
+    @Doc("KL coefficient (beta), >= 0; 0 needs no reference model.")
     double klCoefficient();
 
+    @Default("false")
+    @Doc("Whether to multiply the KL penalty by the token's importance ratio, as TRL's"
+            + " use_bias_correction_kl does. This changes the gradient even on-policy.")
     boolean klBiasCorrection();
 
     @Default("k3")

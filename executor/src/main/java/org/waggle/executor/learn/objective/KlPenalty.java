@@ -15,9 +15,6 @@ import org.waggle.executor.learn.objective.TokenObjective.TokenLoss;
  * @param estimator k3 if {@code corrected}
  */
 record KlPenalty(double coefficient, boolean corrected, KlEstimator estimator) {
-    static final String BIAS_CORRECTION = "Whether to multiply the KL penalty by the token's importance ratio, as TRL's"
-            + " use_bias_correction_kl does. This changes the gradient even on-policy.";
-
     private static final TokenLoss NOTHING = new TokenLoss(0, 0);
 
     KlPenalty {

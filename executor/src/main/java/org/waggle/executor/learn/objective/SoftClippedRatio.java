@@ -28,11 +28,8 @@ public record SoftClippedRatio(
         @Default("1.05") @Doc("Gate temperature for negative advantages, > 0; the paper uses 1.05.")
         double negativeTemperature,
 
-        @Default("0") @Doc("KL coefficient (beta), >= 0; 0 needs no reference model.")
         double klCoefficient,
-
-        @Default("false") @Doc(KlPenalty.BIAS_CORRECTION) boolean klBiasCorrection,
-
+        boolean klBiasCorrection,
         KlEstimator klEstimator)
         implements TokenObjective, AdvantageWeighted, KlPenalized {
     public SoftClippedRatio {

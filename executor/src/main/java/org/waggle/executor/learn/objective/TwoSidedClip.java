@@ -29,11 +29,8 @@ public record TwoSidedClip(
         @Default("4") @Doc("Cap on the importance ratio (delta), > 1; INTELLECT-2 uses 4.")
         double ratioCap,
 
-        @Default("0") @Doc("KL coefficient (beta), >= 0; 0 needs no reference model.")
         double klCoefficient,
-
-        @Default("false") @Doc(KlPenalty.BIAS_CORRECTION) boolean klBiasCorrection,
-
+        boolean klBiasCorrection,
         KlEstimator klEstimator)
         implements TokenObjective, AdvantageWeighted, KlPenalized {
     public TwoSidedClip {

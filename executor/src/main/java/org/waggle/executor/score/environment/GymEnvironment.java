@@ -24,16 +24,8 @@ public record GymEnvironment(
         @Doc("Whether step returns the score so far, as TextWorld does, instead of the turn's reward.")
         boolean cumulativeRewards,
 
-        @Default("false")
-        @Doc("Run each episode's calls on a thread of its own, for thread-safe code; otherwise on a main thread.")
         boolean threads,
-
-        @Default("0")
-        @Doc("Maximum Python processes per executor; 0 is up to 64 as memory allows, or 1 with threads or async code.")
         int workers,
-
-        @Default("''")
-        @Doc("The Python interpreter; if empty, spark.pyspark.python, PYSPARK_PYTHON, the driver's Python or python3.")
         String executable,
 
         @Default("120") @Doc("Time limit of one reset or step in seconds.")

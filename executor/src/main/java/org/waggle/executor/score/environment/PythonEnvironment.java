@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.waggle.common.data.Default;
+import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.spi.Environment;
@@ -26,9 +28,13 @@ public sealed interface PythonEnvironment extends Environment, PythonComponent p
     int timeoutSeconds();
 
     /** Returns whether each episode has a thread; otherwise a worker runs its calls in turn on its main thread. */
+    @Default("false")
+    @Doc("Run each episode's calls on a thread of its own, for thread-safe code; otherwise on a main thread.")
     boolean threads();
 
     /** Returns the maximum worker processes per JVM; 0 to derive the limit from a worker's memory use and load time. */
+    @Default("0")
+    @Doc("Maximum Python processes per executor; 0 is up to 64 as memory allows, or 1 with threads or async code.")
     int workers();
 
     /** Returns the settings from which a worker defines the environment. */

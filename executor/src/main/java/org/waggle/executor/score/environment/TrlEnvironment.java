@@ -36,16 +36,8 @@ public record TrlEnvironment(
         @Doc("When a turn's async calls run: in the order written, or last and together as in TRL.")
         AsyncCalls asyncCalls,
 
-        @Default("false")
-        @Doc("Run each episode's calls on a thread of its own, for thread-safe code; otherwise on a main thread.")
         boolean threads,
-
-        @Default("0")
-        @Doc("Maximum Python processes per executor; 0 is up to 64 as memory allows, or 1 with threads or async code.")
         int workers,
-
-        @Default("''")
-        @Doc("The Python interpreter; if empty, spark.pyspark.python, PYSPARK_PYTHON, the driver's Python or python3.")
         String executable,
 
         @Default("120") @Doc("Time limit in seconds of reset, of one turn's tool calls, and of get_reward.")

@@ -35,8 +35,6 @@ public record PythonSimulator(
         @Doc("Learns behaviors from the last render(), scaled down to gray 32 x 32, instead of the last observation.")
         boolean render,
 
-        @Default("''")
-        @Doc("The Python interpreter; if empty, spark.pyspark.python, PYSPARK_PYTHON, the driver's Python or python3.")
         String executable,
 
         @Default("120") @Doc("Time limit in seconds for one reset or step of up to 32 instances, imports included.")

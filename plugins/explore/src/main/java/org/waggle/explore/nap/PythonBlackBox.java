@@ -19,8 +19,6 @@ public record PythonBlackBox(
 
         @Default("objective") @Doc("Name of the function.") String function,
 
-        @Default("''")
-        @Doc("The Python interpreter; if empty, spark.pyspark.python, PYSPARK_PYTHON, the driver's Python or python3.")
         String executable,
 
         @Default("600") @Doc("Time limit of one call in seconds, imports included.")

@@ -36,7 +36,6 @@ public record LetterPreferences(
         @Default("0") @Doc("Fraction of preference labels to flip, in [0, 1].")
         double labelNoise,
 
-        @Default("256") @Doc("Size of the held-out set. The set does not depend on the seed.")
         long heldOut,
 
         @Default("0.1") @Doc("Fraction of letter sets to hold out, in (0, 0.5].")

@@ -34,7 +34,6 @@ public record LetterValues(
         @Doc("Temperature of the Bradley-Terry labels, > 0. Lower values follow the gold reward more closely.")
         double labelTemperature,
 
-        @Default("256") @Doc("Size of the held-out set. The set does not depend on the seed.")
         long heldOut,
 
         @Default("0.1") @Doc("Fraction of prompts to hold out, in (0, 0.5].")

@@ -38,7 +38,6 @@ public record RunningSums(
         @Default("1") @Doc("Maximum error of an incorrect step, from 1 to 9.")
         int largestMistake,
 
-        @Default("256") @Doc("Size of the held-out set. The set does not depend on the seed.")
         long heldOut,
 
         @Default("0.1") @Doc("Fraction of sums to hold out, in (0, 0.5].")

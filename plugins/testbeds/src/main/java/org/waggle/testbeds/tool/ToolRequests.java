@@ -32,7 +32,6 @@ public record ToolRequests(
         @Default("0") @Doc("Label noise for SFT: probability that a completion answers another request, in [0, 1].")
         double demonstrationNoise,
 
-        @Default("256") @Doc("Size of the held-out set. The set does not depend on the seed.")
         long heldOut,
 
         @Default("0.1") @Doc("Fraction of calls to hold out, in (0, 0.5].")

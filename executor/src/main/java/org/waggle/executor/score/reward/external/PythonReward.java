@@ -23,8 +23,6 @@ public record PythonReward(
 
         @Default("reward") @Doc("Name of the function.") String function,
 
-        @Default("''")
-        @Doc("The Python interpreter; if empty, spark.pyspark.python, PYSPARK_PYTHON, the driver's Python or python3.")
         String executable,
 
         @Default("20") @Doc("Time limit of one call in seconds, including imports.")

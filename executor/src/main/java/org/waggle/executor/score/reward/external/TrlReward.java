@@ -18,8 +18,6 @@ public record TrlReward(
         @Default("reward") @Doc("Name of the function or other callable in the file.")
         String function,
 
-        @Default("''")
-        @Doc("The Python interpreter; if empty, spark.pyspark.python, PYSPARK_PYTHON, the driver's Python or python3.")
         String executable,
 
         @Default("600") @Doc("Time limit of one call in seconds, including imports.")
