@@ -13,7 +13,7 @@ USER root
 ENV PYTORCH_LIBRARY_PATH=/opt/waggle/libtorch DJL_CACHE_DIR=/opt/waggle/djl LC_ALL=C.UTF-8 \
     LOG4J_CONFIGURATION_FILE=/opt/waggle/log4j2.properties
 COPY ${NATIVES}/ /opt/waggle/libtorch/
-# Matches waggle.jar or waggle-spark3.5.jar, but not their former names.
+# Matches only waggle.jar or waggle-spark3.5.jar, since the folder may hold jars of other builds.
 COPY ${TARGET}/waggle?[js]* /opt/waggle/waggle.jar
 COPY ${TARGET}/native/duckdb_jdbc-*.jar /opt/duckdb_jdbc.jar
 COPY recipes/ /opt/waggle/recipes/

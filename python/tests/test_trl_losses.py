@@ -4,7 +4,8 @@ import json
 from types import SimpleNamespace
 
 import pytest
-from waggle.trl import _batches, _omitted, _sampling, _table
+from waggle import _migration
+from waggle.trl import _omitted, _sampling, _table
 from waggle.trl._configs import CONFIGS
 
 
@@ -64,11 +65,21 @@ def test_a_run_that_began_with_whole_groups_resumes_with_them(loss):
         plan("grpo", per_device_train_batch_size=6, steps_per_generation=2, num_generations=size, **loss).settings
         for size in (3, 4)
     )
-    _batches.keep_whole_groups(split, split)
+    _migration.trl_settings(split, split)
     assert split["phases[0].split-groups"]
 
-    _batches.keep_whole_groups(whole, split)
+    _migration.trl_settings(whole, split)
     assert split == whole
+
+
+@pytest.mark.parametrize("alpha", [1.0, 0.5])
+def test_a_run_that_stored_no_share_for_its_reference_replaces_it_whole(alpha):
+    wanted = plan("grpo", beta=0.1, sync_ref_model=True, ref_model_sync_steps=4, ref_model_mixup_alpha=alpha).settings
+    stored = wanted | {"phases[0].reference": {"type": "periodic", "every-steps": 4}}
+
+    _migration.trl_settings(stored, wanted)
+
+    assert (stored == wanted) == (alpha == 1)
 
 
 def test_generation_kwargs_override_the_sampling_fields():

@@ -12,6 +12,7 @@ from pyspark.sql import SparkSession
 
 from waggle._fingerprints import OWN, Fingerprint, fingerprint, look_up
 from waggle._functions import fingerprints, is_stored
+from waggle._migration import code_manifest
 from waggle._transfer import read
 from waggle._transport import call
 from waggle._warnings import RunWarning, warn
@@ -33,7 +34,7 @@ class Stored(Fingerprint):
 
 
 def stored(spark: SparkSession, run: str) -> list[Stored]:
-    """Returns the fingerprints of a run's pickled code. Earlier releases recorded none. Nothing is unpickled."""
+    """Returns the fingerprints of a run's pickled code. Nothing is unpickled."""
     return [one for path in call(spark, "runs.code", run) for one in recorded(spark, path)]
 
 
@@ -44,7 +45,7 @@ def recorded(spark: SparkSession, archive: str) -> list[Stored]:
     except (zipfile.BadZipFile, KeyError):
         return []  # The run reports the damage when it reads the archive.
     placement = {"channel": manifest.get("channel", ""), "needs_trainer": manifest.get("needs_trainer", False)}
-    return [cast(Stored, one | placement) for one in manifest.get("fingerprints", [])]
+    return [cast(Stored, one | placement) for one in code_manifest(manifest)["fingerprints"]]
 
 
 def given(rewards: Any, tools: Any, environment_factory: Any) -> list[Fingerprint]:

@@ -13,7 +13,7 @@ from pyspark.ml.param import Param, TypeConverters
 from pyspark.ml.util import JavaMLWritable, MLReadable, MLReader, MLWriter
 from pyspark.sql import DataFrame, SparkSession
 
-from waggle import _downloads, _model_paths, _transfer
+from waggle import _downloads, _migration, _model_paths, _transfer
 from waggle._environments import Environment, Factory, Tools, checked_factory, checked_keys, checked_tools, with_prompts
 from waggle._files import table_or_files
 from waggle._jvm import JavaObject, active, is_running
@@ -84,10 +84,7 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
 
     def __setstate__(self, state: dict[str, Any]) -> None:
         vars(self).update(state, _params=None, _handle=None)
-        # A pickle of an earlier release lacks the Params that were added since.
-        for name, declared in vars(Model).items():
-            if isinstance(declared, Param) and name not in state:
-                vars(self)[name] = declared._copy_new_parent(self)
+        _migration.add_params(self, Model)
 
     @property
     def path(self) -> str:

@@ -10,7 +10,6 @@ from waggle.trl._fields import honored
 from waggle.trl._plan import Plan
 
 _SPLIT = "phases[0].split-groups"
-_OBJECTIVE = "phases[0].objective"
 _FACTORS = ("per_device_train_batch_size", "gradient_accumulation_steps", "num_devices")
 
 FIELDS = (
@@ -86,15 +85,3 @@ def split_mini_batches(plan: Plan) -> None:
 def splits_groups(plan: Plan) -> bool:
     """Returns whether the completions of a group are divided among updates, once the batches are translated."""
     return _SPLIT in plan.settings
-
-
-def keep_whole_groups(stored: dict[str, Any], wanted: dict[str, Any]) -> None:
-    """Changes the wanted settings so that a run which began with whole groups in each update resumes with them."""
-    if _SPLIT not in stored and wanted.pop(_SPLIT, False):
-        # With whole groups, both aggregations are the same. A wrapping objective had the default.
-        loss = wanted[_OBJECTIVE]
-        if isinstance(loss, dict) and loss.get("type") == "entropy-bonus":
-            loss.pop("aggregation", None)
-            loss = loss.get("objective")
-        if isinstance(loss, dict) and loss.get("aggregation") == "update-token-mean":
-            loss["aggregation"] = "token-mean"

@@ -226,6 +226,4 @@ def _synchronize_reference(plan: Plan) -> None:
         plan.refuse("ref_model_mixup_alpha", "must be above 0, and at most 1")
     elif rest:
         plan.refuse("sync_ref_model", f"make ref_model_sync_steps a multiple of the {plan.updates_per_step} updates of a batch")
-    # Without the default, the settings equal those that earlier runs have stored.
-    mixed = {} if args.ref_model_mixup_alpha == 1 else {"mixup-alpha": args.ref_model_mixup_alpha}
-    plan.settings["phases[0].reference"] = {"type": "periodic", "every-steps": steps} | mixed
+    plan.settings["phases[0].reference"] = {"type": "periodic", "every-steps": steps, "mixup-alpha": args.ref_model_mixup_alpha}

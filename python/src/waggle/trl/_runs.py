@@ -9,12 +9,13 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
+from waggle import _migration
 from waggle._keys import as_json, common_override
 from waggle._params import PathLike, plain
 from waggle._tables import any_session
 from waggle._transport import call
 from waggle.errors import Error
-from waggle.trl import _adapters, _batches, _stored_inputs, _trainable
+from waggle.trl import _adapters, _stored_inputs
 from waggle.trl._folder import Folder
 from waggle.trl._length import MAX_UPDATES
 from waggle.trl._models import Source
@@ -134,8 +135,7 @@ def overrides(run: Folder, step: int, plan: Plan) -> list[str]:
     # The script may load the checkpoint's adapter instead of passing peft_config again.
     if _adapters.is_configured_as(plan.given["model"], (checkpoint(run, step) / "policy").read(_adapters.CONFIG)):
         stored.pop("lora", None)
-    _batches.keep_whole_groups(stored, wanted)
-    _trainable.resume_without_dropout(stored, wanted)
+    _migration.trl_settings(stored, wanted)
     different = [key for key in sorted(stored | wanted) if stored.get(key) != wanted.get(key)]
     if MAX_UPDATES in different:
         raise Error(

@@ -13,7 +13,7 @@ from typing import Any
 
 from pyspark.sql import DataFrame, functions
 
-from waggle import _stored_code
+from waggle import _migration, _stored_code
 from waggle._fingerprints import fingerprint
 from waggle._functions import reward_name
 from waggle._images import with_encoded_images
@@ -51,16 +51,15 @@ def warn_of_changes(run: Folder, stored: Mapping[str, Any], plan: Plan, model: s
     """Warns of each input that differs from the run's, and of those that cannot be compared.
 
     Args:
-        stored: What `record` returned, and the run's model. Earlier releases stored no code, and no digest of a DataFrame.
+        stored: What `record` returned, and the run's model.
         model: The Hub id or folder of the script's model; empty if it need not be compared.
         adopted: The names of the functions whose current code the run takes.
     """
-    now, data, is_recent = _inputs(plan), stored.get("data", {}), "code" in stored
-    unknown = [] if is_recent else [name for name in ("formatting_func", *_CODE) if plan.given.get(name)]
-    for name in dict.fromkeys([*now["data"], *data] if is_recent else _DATASETS):
-        before, after = data.get(name), now["data"].get(name)
-        is_spark = [str(one).startswith(_SPARK) for one in (before, after)]
-        if after and (is_spark[0] != is_spark[1] if before else not is_recent and (is_spark[1] or name not in data)):
+    now = _inputs(plan)
+    stored, unknown = _migration.trl_inputs(stored, now)
+    for name in dict.fromkeys([*now["data"], *stored["data"]]):
+        before, after = stored["data"].get(name), now["data"].get(name)
+        if before and after and before.startswith(_SPARK) != after.startswith(_SPARK):
             unknown.append(name)
         elif before != after:
             warn(
@@ -71,7 +70,7 @@ def warn_of_changes(run: Folder, stored: Mapping[str, Any], plan: Plan, model: s
                 )
             )
     # A collator is compared by its effect, which other rows would change too.
-    if "collated" in stored and now["data"] == data and stored["collated"] != _collated(plan):
+    if stored["collated"] is not None and now["data"] == stored["data"] and stored["collated"] != _collated(plan):
         warn(
             RunWarning(
                 "changed-data-ignored",
@@ -79,7 +78,7 @@ def warn_of_changes(run: Folder, stored: Mapping[str, Any], plan: Plan, model: s
                 f" continues on its stored rows (to use it, {_REMEDY})",
             )
         )
-    if is_recent:
+    if not any(name in unknown for name in _CODE):
         _warn_of_code(run, stored["code"], now["code"], plan, adopted)
     _warn_of_model(run, stored["model"], model)
     if unknown:

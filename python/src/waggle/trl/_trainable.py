@@ -6,7 +6,6 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from waggle._warnings import RunWarning, warn
 from waggle.errors import Error
 from waggle.trl import _adapters
 from waggle.trl._plan import Plan
@@ -61,13 +60,6 @@ def kept_adapter(plan: Plan) -> dict[str, Any]:
 
 def _is_disabled(plan: Plan) -> bool:
     return bool(getattr(plan.args, "disable_dropout", False))
-
-
-def resume_without_dropout(stored: dict[str, Any], wanted: dict[str, Any]) -> None:
-    """Removes dropout from the wanted settings if a run began without it, as all runs of earlier releases did."""
-    before, now = stored.get("lora"), wanted.get("lora")
-    if isinstance(before, dict) and isinstance(now, dict) and "dropout" not in before and now.pop("dropout", 0):
-        warn(RunWarning("dropout-not-applied", "lora_dropout has no effect: the run began without dropout, and continues so"))
 
 
 def frozen(parameters: Mapping[str, Any]) -> tuple[str, ...]:

@@ -3,8 +3,11 @@ package org.waggle.common.checkpoint;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Recipe;
@@ -19,6 +22,7 @@ import org.waggle.common.recipe.yaml.RecipeSecrets;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Log;
+import org.waggle.common.warning.RunWarning;
 import org.waggle.common.weights.WeightFiles;
 
 /**
@@ -99,6 +103,19 @@ public record StoredRun(Storage storage, RunFolder folder) {
         return isClassifier
                 ? Optional.empty()
                 : StoredPrompts.ofRun(Storage.shown(folder.recipe()), folder.readPublicRecipe(storage), model);
+    }
+
+    /**
+     * Returns a run's warnings, followed by the hints of steps that an earlier release ran, which only the metrics
+     * hold. Those have no name, and their step is in the message, so that none counts as a repetition of another.
+     *
+     * @param hints the hints of the metrics, each with its step
+     */
+    public static List<RunWarning> warnings(List<RunWarning> recorded, Stream<Map.Entry<Integer, String>> hints) {
+        Set<Integer> steps = recorded.stream().map(RunWarning::step).collect(Collectors.toSet());
+        Stream<RunWarning> unrecorded = hints.filter(hint -> !steps.contains(hint.getKey()))
+                .map(hint -> new RunWarning("", new RunWarning("", hint.getValue(), hint.getKey()).located(), 0));
+        return Stream.concat(recorded.stream(), unrecorded).toList();
     }
 
     /** Returns the critic's file of a model folder, which need not exist. Earlier releases put it beside the model. */

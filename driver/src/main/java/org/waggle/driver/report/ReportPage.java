@@ -24,7 +24,7 @@ public final class ReportPage {
         SetupSection setup = new SetupSection(RecipeKeys.of("recipe.yaml", data.recipe()));
         String body = "<h1>" + Markup.escape(data.name()) + "</h1>\n"
                 + (data.lines().isEmpty() ? "<p>No step has ended yet.</p>\n" : facts(run) + verdict(data))
-                + WarningSection.html(data.warnings(), data.lines())
+                + WarningSection.html(data.warnings())
                 + (setup.hasModels() ? PreviewSection.html(data.previews()) : "")
                 + data.trials().map(trials -> new TrialSection(trials).html()).orElse("")
                 + "<h2>Setup</h2>\n"

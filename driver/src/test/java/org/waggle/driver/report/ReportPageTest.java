@@ -114,14 +114,6 @@ class ReportPageTest {
     }
 
     @Test
-    void theUnnamedHintsOfAnEarlierReleaseAreShownWithTheirStep() {
-        List<MetricsLine> lines =
-                List.of(new MetricsLine(7, "grpo", "policy", 7, Map.of("loss", 0.0), List.of("loss is <0>")));
-
-        assertThat(page(lines)).contains("<ul class=\"warnings\">\n<li>step 7: loss is &lt;0&gt;</li>\n</ul>");
-    }
-
-    @Test
     void aGroupShowsEachRewardAndTheAdvantages() {
         SampleGroup group = new SampleGroup(
                 "1+1=",

@@ -4,10 +4,10 @@ import static org.apache.spark.sql.functions.max;
 import static org.apache.spark.sql.functions.not;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -15,8 +15,8 @@ import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.types.DataTypes;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.NewDataRecipe;
+import org.waggle.common.recipe.migration.StoredWatermark;
 import org.waggle.common.warning.Warning;
-import org.waggle.common.warning.WarningKind;
 
 /**
  * Finds the table rows that earlier runs have not consumed, by comparing one column in Spark's sort order for its type.
@@ -35,13 +35,17 @@ record NewRows(NewDataRecipe.Column rule, Instant now) {
     Taken since(Optional<Watermark> stored, Dataset<Row> all) {
         stored.ifPresent(before -> before.requireBy(by()));
         WatermarkColumn column = WatermarkColumn.of(all, rule.name(), now);
-        Optional<Watermark> watermark = stored.flatMap(before -> beforeFuture(before, column, all.sparkSession()));
+        List<Warning> warnings = new ArrayList<>();
+        StoredWatermark migration =
+                new StoredWatermark(rule.name(), value -> isFuture(column.at(value), all.sparkSession()));
+        Optional<Watermark> watermark = stored.flatMap(before -> migration.migrated(before.json(), warnings::add))
+                .map(json -> Watermark.parse(json, by()));
         Column isNew = watermark
                 .map(before -> not(column.isUntil(before.value())))
                 .orElse(column.value().isNotNull());
         Optional<String> newest = newest(all.where(isNew.and(not(column.isAfter(now)))), column);
         RowCensus census = RowCensus.take(all, column, now, watermark, newest);
-        Stream<Warning> reset = watermark.equals(stored) ? Stream.empty() : Stream.of(reset(watermark));
+        warnings.addAll(census.warnings(rule.name()));
         return new Taken(
                 // The upper bound also excludes newer rows that arrive while the table is being read.
                 newest.map(last -> all.where(isNew.and(column.isUntil(last)))),
@@ -49,31 +53,18 @@ record NewRows(NewDataRecipe.Column rule, Instant now) {
                         .or(() -> watermark)
                         .orElse(new Watermark(by(), "", new TreeSet<>())),
                 census.skipped(),
-                Stream.concat(reset, census.warnings(rule.name()).stream()).toList());
+                List.copyOf(warnings));
     }
 
     private String by() {
         return "column " + rule.name();
     }
 
-    /**
-     * Takes back a watermark that an earlier release moved into the future. Which of the rows below it were read is
-     * unknown, so this repeats some of them instead of losing any.
-     */
-    private Optional<Watermark> beforeFuture(Watermark stored, WatermarkColumn column, SparkSession spark) {
-        boolean isFuture = spark.range(1)
-                .select(column.at(stored.value()).isAfter(now.plus(DataIncrement.CLOCK_TOLERANCE)))
+    private boolean isFuture(WatermarkColumn constant, SparkSession spark) {
+        return spark.range(1)
+                .select(constant.isAfter(now.plus(DataIncrement.CLOCK_TOLERANCE)))
                 .head()
                 .getBoolean(0);
-        return isFuture
-                ? stored.previous().flatMap(previous -> beforeFuture(previous, column, spark))
-                : Optional.of(stored);
-    }
-
-    private Warning reset(Optional<Watermark> watermark) {
-        return WarningKind.FUTURE_WATERMARK.of(
-                "An earlier run read rows whose %s is in the future, which hid all rows since; reading again from %s, so some rows may repeat"
-                        .formatted(rule.name(), watermark.isPresent() ? "where that run began" : "the first row"));
     }
 
     /** Returns the largest value to read now. */

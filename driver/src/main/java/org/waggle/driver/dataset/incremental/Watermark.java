@@ -67,13 +67,6 @@ public record Watermark(
         return !consumed.isEmpty() && !consumed.contains(key);
     }
 
-    /** Returns a column's watermark before the last run; empty if there was none, or it was not recorded. */
-    Optional<Watermark> previous() {
-        return counts.size() < 2
-                ? Optional.empty()
-                : Optional.of(new Watermark(by, counts.get(0).until(), files, consumed, counts.subList(0, 1)));
-    }
-
     /** Returns the JSON stored in checkpoint manifests. */
     public JsonNode json() {
         return JSON.valueToTree(this);

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.checkpoint.CheckpointStore;
 import org.waggle.common.checkpoint.Manifest;
@@ -107,6 +108,9 @@ public final class Reports {
         String checkpoint = latest.map(last -> folder.checkpoints().getName() + "/"
                         + store.folder(last.resultStep()).getName())
                 .orElse("");
+        List<MetricsLine> all = withInitial(storage, folder, lines);
+        Stream<Map.Entry<Integer, String>> hints =
+                all.stream().flatMap(line -> line.hints().stream().map(hint -> Map.entry(line.step(), hint)));
         return ReportPage.html(new ReportData(
                 name,
                 redacted,
@@ -116,8 +120,8 @@ public final class Reports {
                         .filter(last -> last.resultStep() < last.step())
                         .mapToInt(Manifest::resultStep)
                         .findFirst(),
-                withInitial(storage, folder, lines),
-                RunWarnings.read(storage, folder),
+                all,
+                StoredRun.warnings(RunWarnings.read(storage, folder), hints),
                 Previews.read(storage, folder, step),
                 Trials.read(storage, folder),
                 SampleGroup.pick(new RolloutTable(storage, folder.rollouts()))));

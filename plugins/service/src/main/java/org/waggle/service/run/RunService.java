@@ -27,6 +27,7 @@ import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.train.context.StopSignal;
 import org.waggle.service.store.RunDirectory;
 import org.waggle.service.store.RunRecords;
+import org.waggle.service.store.ServerMigration;
 import org.waggle.service.store.UploadRoom;
 import org.waggle.service.store.Uploads;
 
@@ -86,7 +87,7 @@ public final class RunService {
         if (!hasRecovered) {
             RunCatalog catalog = directory().catalog();
             List<Path> folders = catalog.folders();
-            directory().markEarlier(folders);
+            ServerMigration.migrate(directory(), folders);
             new InterruptedRuns(catalog.storage(), records).resumable(folders).forEach((folder, submission) -> {
                 SparkSession spark = SparkSession.getDefaultSession().get().newSession();
                 launch(

@@ -12,7 +12,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.SparkContext;
-import org.slf4j.LoggerFactory;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.message.Term;
@@ -128,22 +127,6 @@ public final class RunDirectory {
             write(catalog.link(folder), folder.toString());
         }
         write(mark(catalog.id(folder, generation)), "");
-    }
-
-    /** Uses up the ids of those folders that have a run of release 0.2.0, which kept none. */
-    public void markEarlier(List<Path> folders) {
-        Set<String> marks = marks();
-        for (Path folder : folders) {
-            Path mark = mark(catalog.id(folder, 1));
-            try {
-                if (!marks.contains(mark.getName()) && Submission.isIn(storage, folder)) {
-                    write(mark, "");
-                }
-            } catch (RunException e) {
-                LoggerFactory.getLogger(RunDirectory.class)
-                        .warn("Cannot record the id of {}: {}", folder, e.getMessage());
-            }
-        }
     }
 
     private void write(Path file, String text) {
