@@ -226,11 +226,11 @@ class SqlResultTest {
     }
 
     @Test
-    void theLimitsThatStoredRunsSpellOutStillUseTheEnvironmentsDatabase() {
-        SqlLimits stored = new SqlLimits(1_000_000, 10_000, 10, 256, 4);
+    void theDefaultLimitsSpelledOutStillUseTheEnvironmentsDatabase() {
+        SqlLimits limits = new SqlLimits(1_000_000, 100_000, 10, 256, 4);
         String large = "FROM range(20000)";
 
-        assertThat(new SqlResult(List.of(), List.of(), "", Engine.DUCKDB, 0, false, stored, UnfinishedReasoning.ZERO)
+        assertThat(new SqlResult(List.of(), List.of(), "", Engine.DUCKDB, 0, false, limits, UnfinishedReasoning.ZERO)
                         .bind(List.of(), environment)
                         .score(Examples.group(problem(large), large), Examples.CONTEXT)
                         .values())
