@@ -1,7 +1,4 @@
-/**
- * Brings what earlier releases stored to today's form, and refuses what later ones stored. No other package knows that
- * there were other releases.
- */
+/** Brings what earlier releases stored to today's form, and refuses what later ones stored. */
 @NullMarked
 package org.waggle.common.recipe.migration;
 
