@@ -1,5 +1,6 @@
 package org.waggle.common.recipe.resolve;
 
+import java.util.Optional;
 import org.waggle.common.message.Term;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.yaml.RecordReader;
@@ -13,20 +14,30 @@ import org.waggle.common.recipe.yaml.YamlPath;
  */
 record ImpliedDefaults(AutoValues recipe, SettingOverrides settings) {
     private static final String WARM_UP = "optimizer.schedule.warm-up";
+    private static final String RESULT = "checkpoints.result";
+    private static final String PATIENCE = "early-stopping.patience";
 
     void apply() {
         YamlNode root = recipe.recipe();
-        boolean needsMetric = YamlPath.text(root, "checkpoints.result").equals("best");
+        Optional<YamlNode> needsMetric = YamlPath.at(root, RESULT)
+                .filter(any -> YamlPath.text(root, RESULT).equals("best"));
         if (YamlPath.child(root, "phases").orElse(null) instanceof YamlNode.Items phases) {
-            for (int i = 0; i < phases.items().size(); i++) {
-                YamlNode phase = phases.items().get(i);
+            for (YamlNode phase : phases.items()) {
                 adjust(phase);
-                needsMetric |= isPositive(phase, "early-stopping.patience")
-                        && YamlPath.text(phase, "early-stopping.metric").isEmpty();
+                if (isPositive(phase, PATIENCE)
+                        && YamlPath.text(phase, "early-stopping.metric").isEmpty()) {
+                    needsMetric = YamlPath.at(phase, PATIENCE);
+                }
             }
         }
-        if (needsMetric && YamlPath.text(root, "checkpoints.best").isEmpty()) {
-            replace(root, "checkpoints.best", "loss");
+        if (needsMetric.isPresent() && YamlPath.text(root, "checkpoints.best").isEmpty()) {
+            // If the run has no such loss, the message has to lead to the key that asks for one.
+            YamlNode cause = needsMetric.get();
+            replace(
+                    root,
+                    "checkpoints.best",
+                    "loss",
+                    cause.origin() == YamlNode.Origin.WRITTEN ? " for " + cause.place() : "");
         }
     }
 
@@ -43,11 +54,13 @@ record ImpliedDefaults(AutoValues recipe, SettingOverrides settings) {
     }
 
     private static void replaceDefault(YamlNode phase, String path, String value) {
-        YamlPath.at(phase, path).filter(old -> !old.origin().isStated()).ifPresent(old -> replace(phase, path, value));
+        YamlPath.at(phase, path)
+                .filter(old -> !old.origin().isStated())
+                .ifPresent(old -> replace(phase, path, value, ""));
     }
 
-    private static void replace(YamlNode node, String path, String value) {
-        String location = Term.DEFAULT_OF.of(RecordReader.lastKey(path));
+    private static void replace(YamlNode node, String path, String value, String cause) {
+        String location = Term.DEFAULT_OF.of(RecordReader.lastKey(path)) + cause;
         new SetOption(location, YamlPath.parse(path).orElseThrow(), new YamlNode.Scalar(value, false, location))
                 .applyTo(node, true);
     }
