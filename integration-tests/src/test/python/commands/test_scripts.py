@@ -28,6 +28,7 @@ NOT_RUN_HERE = {
     "integration-tests/benchmarks/sentiment_export.py": "end_to_end/test_sentiment.py runs it",
     "integration-tests/benchmarks/sentiment_speed.py": "a timing that needs an idle machine",
     "integration-tests/make-released-runs.sh": "needs the build of a release; ReleasedRunsIT resumes what it made",
+    "python/tests/make_released_models.py": "needs the wheel of a release; test_released_models.py opens what it made",
     "deploy/wheel.sh": ".ci/run builds the package for python/tests with it",
     "deploy/release.sh": ".ci/run runs it, and versions/test_release.py checks what it builds",
     "deploy/base.sh": "needs root and Docker",
