@@ -113,8 +113,9 @@ class AutoResumeIT {
 
         assertThat(outcome.code()).isEqualTo(2);
         assertThat(outcome.err())
-                .isEqualTo("waggle: Cannot resume " + run
-                        + ": its recipe differs from the one given (pass the same recipe, or choose another --run)\n");
+                .isEqualTo(
+                        "waggle: Cannot resume " + run
+                                + ": its recipe differs from the one given in seed (pass the same recipe, or choose another --run)\n");
         String one = "--set=engine.state-replicas=1";
         assertThat(Waggle.spark("local[2]", "train", recipe, "--resume", "auto", "--run", run, one)
                         .out())

@@ -109,7 +109,7 @@ class TrackersIT {
         Waggle.Outcome withdrawn = train(run.root(), "", ", model: false");
 
         assertThat(withdrawn.code()).isNotZero();
-        assertThat(withdrawn.err()).contains("model");
+        assertThat(withdrawn.err()).contains("differs from the one given in trackers[1].model");
     }
 
     @Test

@@ -1,8 +1,10 @@
 package org.waggle.common.recipe.resolve;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.waggle.common.recipe.RawRecipe;
+import org.waggle.common.recipe.yaml.YamlDifference;
 import org.waggle.common.recipe.yaml.YamlNode;
 import org.waggle.common.recipe.yaml.YamlPath;
 import org.waggle.common.recipe.yaml.YamlText;
@@ -40,11 +42,20 @@ public final class AttemptKeys {
 
     /** Returns whether two recipes in YAML are equal apart from these keys. */
     public static boolean equalOtherwise(String first, String second) {
-        return without(first).equals(without(second));
+        // Comments are compared too, since a RawRecipe may end in one.
+        return difference(first, second).isEmpty() && comments(first).equals(comments(second));
     }
 
-    /** Comments are compared too, since a {@link RawRecipe} may end in one. */
-    private static String without(String yaml) {
+    /** Returns the path of the first other key in which two recipes in YAML differ. */
+    public static Optional<String> difference(String first, String second) {
+        return YamlDifference.first(without(first), without(second));
+    }
+
+    private static List<String> comments(String yaml) {
+        return yaml.lines().filter(line -> line.startsWith("#")).toList();
+    }
+
+    private static YamlNode without(String yaml) {
         YamlNode root = RecipeReader.parsed("recipe", yaml);
         if (root instanceof YamlNode.Mapping sections) {
             sections.values().remove("warnings");
@@ -58,8 +69,7 @@ public final class AttemptKeys {
                 }
             }
         }
-        return YamlText.sorted(root)
-                + yaml.lines().filter(line -> line.startsWith("#")).toList();
+        return root;
     }
 
     /**

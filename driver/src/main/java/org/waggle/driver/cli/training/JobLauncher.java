@@ -1,12 +1,14 @@
 package org.waggle.driver.cli.training;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.checkpoint.Lease;
 import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.data.Records;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.JobRecipe;
 import org.waggle.common.recipe.resolve.JobRecipes;
@@ -53,8 +55,12 @@ final class JobLauncher implements Launcher<JobRecipe> {
     }
 
     @Override
-    public boolean matches(JobRecipe recipe, RunFolder folder) {
-        return stored(folder, List.of()).equals(recipe);
+    public Optional<String> difference(JobRecipe recipe, RunFolder folder) {
+        Map<String, Object> stored = Records.values(stored(folder, List.of()));
+        return Records.values(recipe).entrySet().stream()
+                .filter(key -> !key.getValue().equals(stored.get(key.getKey())))
+                .map(Map.Entry::getKey)
+                .findFirst();
     }
 
     @Override

@@ -55,8 +55,8 @@ public sealed interface Launcher<R> permits TrainingLauncher, JobLauncher {
      */
     default void storeChanges(JavaSparkContext context, RunFolder folder, List<String> changes) {}
 
-    /** Returns whether the run in a folder was started with this recipe. */
-    boolean matches(R recipe, RunFolder folder);
+    /** Returns a key in which the run in a folder differs from this recipe; empty if it was started with it. */
+    Optional<String> difference(R recipe, RunFolder folder);
 
     /** Returns the run's name. */
     String name(R recipe);

@@ -106,12 +106,12 @@ record RunLifecycle<R>(Launcher<R> launcher, SparkOptions spark, Duration grace)
 
     /** Rejects a folder that holds a different recipe's run, whose results would be mistaken for this one's. */
     static <R> void requireSame(Launcher<R> launcher, R recipe, RunFolder folder) {
-        if (!launcher.matches(recipe, folder)) {
+        launcher.difference(recipe, folder).ifPresent(key -> {
             throw RunException.input(
-                    "Cannot resume %s: its recipe differs from the one given (pass the same recipe, or"
+                    "Cannot resume %s: its recipe differs from the one given in %s (pass the same recipe, or"
                             + " choose another --run)",
-                    Storage.shown(folder.root()));
-        }
+                    Storage.shown(folder.root()), key);
+        });
     }
 
     /** Acquires a lease, and waits while an earlier driver may still hold it. */

@@ -65,8 +65,8 @@ final class TrainingLauncher implements Launcher<Recipe> {
     }
 
     @Override
-    public boolean matches(Recipe recipe, RunFolder folder) {
-        return AttemptKeys.equalOtherwise(
+    public Optional<String> difference(Recipe recipe, RunFolder folder) {
+        return AttemptKeys.difference(
                 recipes.write(begunLike(recipe, folder).connectedLike(recipe)), recipes.write(recipe));
     }
 
