@@ -74,9 +74,12 @@ public final class TextFiles {
 
     /** Returns why the {@link #unchecked} text of a file cannot be used, and what to do; empty if it can. */
     public static Optional<String> fault(String text) {
+        return faultOfStart(text).or(() -> isDecoded(text) ? Optional.empty() : Optional.of(firstBadLine(text)));
+    }
+
+    private static String firstBadLine(String text) {
         long valid = text.lines().takeWhile(TextFiles::isDecoded).count();
-        return faultOfStart(text)
-                .or(() -> isDecoded(text) ? Optional.empty() : Optional.of("line " + (valid + 1) + " " + NOT_UTF8));
+        return "line " + (valid + 1) + " " + NOT_UTF8;
     }
 
     /** Returns the text of a file's bytes, or throws a {@link RunException} with its name and the {@link #fault}. */
