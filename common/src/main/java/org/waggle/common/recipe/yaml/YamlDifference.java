@@ -19,7 +19,7 @@ public final class YamlDifference {
             return Stream.concat(left.values().keySet().stream(), right.values().keySet().stream())
                     .distinct()
                     .flatMap(key -> below(
-                            path.isEmpty() ? key : path + "." + key,
+                            RecordReader.below(path, key),
                             left.values().get(key),
                             right.values().get(key)));
         }
