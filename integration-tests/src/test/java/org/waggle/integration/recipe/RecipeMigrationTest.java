@@ -78,8 +78,8 @@ class RecipeMigrationTest {
             phases: [{type: rl, composer: directional}]                               | allow-empty      | ranks blank completions last
             phases: [{type: rl, sampler: {type: dts, standardize: false}}]            | standardize      | standardize is retired
             phases: [{type: rl, sampler: {type: sde, step-weights: noise}}]           | equal            |
-            phases: [{type: rl, sampler: {type: sde, step-weights: equal-with-last}}] | equal-with-last  | goes on with equal
-            phases: [{type: rl, sampler: branching}]                                  | noise$           | goes on with equal
+            phases: [{type: rl, sampler: {type: sde, step-weights: equal-with-last}}] | equal-with-last  | continues with equal
+            phases: [{type: rl, sampler: branching}]                                  | noise$           | continues with equal
             """)
     void aRetiredKeyIsDroppedWithANoteIfItHadAnEffect(String keys, String gone, String note) {
         String others = keys.startsWith("validation") ? "" : "validation: {inherit-limits: true}\n";

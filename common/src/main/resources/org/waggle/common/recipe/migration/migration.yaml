@@ -70,7 +70,7 @@ changes:
     before: 1
     if: {step-weights: equal-with-last}
     set: {step-weights: equal}
-    note: "step-weights: equal-with-last is retired: the run goes on with equal, which does not train the last step"
+    note: "step-weights: equal-with-last is retired: the run continues with equal, which does not train the last step"
   - {<<: *last-step, in: sampler.branching}
   # Without a database of its own, this reward never used its limits, and it accepts only today's defaults.
   - {in: reward.sql-result, if: {tables: [], databases: [], url: ""}, drop: limits}
