@@ -279,10 +279,7 @@ public record RunFolder(Path root, Path owner) {
         return new Path(root, "placement.txt");
     }
 
-    /**
-     * The marker file of a run that trains reward models to score at the conversation's last token. Older runs lack it,
-     * and score at the end-of-turn token.
-     */
+    /** The marker file of a run that trains reward models to score at the conversation's last token. */
     public Path scoredToken() {
         return new Path(owner, SCORED_TOKEN);
     }

@@ -63,16 +63,18 @@ public record StoredRun(Storage storage, RunFolder folder) {
      * @param log receives a note for each behavior that the run cannot keep
      */
     public void migrate(ComponentRegistry components, Log log) {
-        if (!storage.exists(folder.recipe()) || StoredFormat.isCurrent(folder.readRecipe(storage))) {
+        if (!storage.exists(folder.recipe())) {
+            return;
+        }
+        String original = folder.readRecipe(storage);
+        if (StoredFormat.isCurrent(original)) {
             return;
         }
         Set<String> notes = new LinkedHashSet<>();
-        String current = new RecipeMigration(new RecipeSchema(components), notes::add)
-                .text(source(), folder.readRecipe(storage));
+        String current = new RecipeMigration(new RecipeSchema(components), notes::add).text(source(), original);
         notes.forEach(log::note);
         if (!storage.exists(folder.originalRecipe())) {
-            RecipeSecrets.store(
-                    storage, folder.originalRecipe(), read(folder.recipe()).orElseThrow());
+            RecipeSecrets.store(storage, folder.originalRecipe(), original);
         }
         folder.writeRecipe(storage, current);
     }

@@ -38,8 +38,8 @@ import org.waggle.driver.spark.files.ClusterLibraries;
 import org.waggle.driver.spark.files.ClusterResources;
 import org.waggle.driver.train.phase.RunRules;
 import org.waggle.driver.train.plan.Lengths;
+import org.waggle.executor.model.ModelMigration;
 import org.waggle.executor.model.Models;
-import org.waggle.executor.model.RewardModels;
 import org.waggle.executor.model.policy.ModelSpec;
 
 /**
@@ -87,7 +87,7 @@ public record RunSetup(JavaSparkContext spark, Recipe recipe, String yaml, Log l
         storage.delete(folder.code());
         new StoredPaths(storage, folder).store(recipe);
         new StoredCode(storage, folder).store(recipe);
-        RewardModels.markNewRun(recipe, storage, folder);
+        ModelMigration.markNewRun(recipe, storage, folder);
         folder.writeRecipe(storage, yaml);
         return Optional.of(folder);
     }

@@ -31,8 +31,8 @@ import org.waggle.driver.cli.option.Storages;
 import org.waggle.driver.recipe.ShippedRecipe;
 import org.waggle.executor.engine.ScoredToken;
 import org.waggle.executor.engine.config.ClassifierConfig;
+import org.waggle.executor.model.ModelMigration;
 import org.waggle.executor.model.Models;
-import org.waggle.executor.model.RewardModels;
 import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /** Scores of imported models are those of transformers 5.23; scores of end-of-turn models are those of 57434d2c. */
@@ -184,7 +184,7 @@ class RewardModelTest {
         Files.writeString(folder.resolve("recipe.yaml"), "name: run");
         ClassifierConfig begun = ClassifierConfig.of(
                 Models.ofRun(recipe, storage, run).get(0).spec().files());
-        RewardModels.markNewRun(recipe, storage, run);
+        ModelMigration.markNewRun(recipe, storage, run);
         ClassifierConfig fresh = ClassifierConfig.of(
                 Models.ofRun(recipe, storage, run).get(0).spec().files());
 

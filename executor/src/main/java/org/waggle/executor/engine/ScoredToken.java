@@ -4,10 +4,7 @@ package org.waggle.executor.engine;
 public enum ScoredToken {
     /** The last non-padding token of the rendered conversation, as in transformers and TRL. */
     LAST("last"),
-    /**
-     * The token that ends the completion. Reward models from earlier releases were trained at this token, and must be
-     * scored at it.
-     */
+    /** The token that ends the completion. */
     END_OF_TURN("end-of-turn");
 
     private final String stored;

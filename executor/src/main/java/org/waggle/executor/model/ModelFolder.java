@@ -22,7 +22,6 @@ import org.waggle.common.storage.Storage;
 import org.waggle.common.storage.TextFiles;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
-import org.waggle.executor.engine.ScoredToken;
 import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.config.ClassifierConfig;
 import org.waggle.executor.engine.config.ModelConfig;
@@ -94,9 +93,7 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
         ClassifierConfig config = stored.hasLabels()
                 ? stored
                 : stored.withLabels(model.spec().text().values());
-        // Earlier releases left the configuration untouched when they fine-tuned a published classifier.
-        boolean isUnmarked = !config.isTrainedHere() && run().isPresent();
-        return model.with(isUnmarked ? config.scoredAt(ScoredToken.END_OF_TURN) : config);
+        return model.with(ModelMigration.classifier(config, this));
     }
 
     /**

@@ -26,12 +26,9 @@ import org.waggle.common.storage.Storage;
 import org.waggle.executor.engine.ScoredToken;
 import org.waggle.executor.model.lora.FrozenParameters;
 import org.waggle.executor.model.lora.LoraCheck;
-import org.waggle.executor.model.lora.PaddedAdapter;
 import org.waggle.executor.model.lora.PromptTuning;
 import org.waggle.executor.model.peft.AdapterConfig;
-import org.waggle.executor.model.peft.AdapterModules;
 import org.waggle.executor.model.policy.ModelSpec;
-import org.waggle.executor.model.policy.RandomAdapter;
 import org.waggle.executor.model.policy.ValueHead;
 import org.waggle.executor.model.unread.GenerationSettings;
 import org.waggle.executor.text.tokenizer.Tokenizer;
@@ -69,15 +66,16 @@ public final class Models {
      * adapter's tokenizer differs from its base model's, and the layers of its checkpoint's adapter.
      */
     public static List<Model> ofRun(Recipe recipe, Storage storage, RunFolder folder) {
-        List<Model> models = ofNodes(recipe, storage, RewardModels.scoredToken(storage, folder));
-        if (models.stream().allMatch(model -> model.hints().isEmpty() && !adaptsSomeLayers(model))) {
+        List<Model> models = ofNodes(recipe, storage, ModelMigration.scoredToken(storage, folder));
+        if (models.stream().allMatch(model -> model.hints().isEmpty() && !ModelMigration.mayBePadded(model))) {
             return models;
         }
         CheckpointStore store = new CheckpointStore(storage, folder.checkpoints());
         return store.latestIntact(message -> {})
                 .map(manifest -> store.folder(manifest.step()))
                 .map(saved -> models.stream()
-                        .map(model -> withSavedLayers(withSavedTokenizer(model, storage, saved), storage, saved))
+                        .map(model -> withSavedTokenizer(model, storage, saved))
+                        .map(model -> ModelMigration.withSavedLayers(model, storage, saved))
                         .toList())
                 .orElse(models);
     }
@@ -91,29 +89,6 @@ public final class Models {
         return storage.exists(new Path(saved, Tokenizer.RULES_FILE))
                 ? model.withTokenizer(new ModelFolder(storage, saved).files())
                 : model;
-    }
-
-    private static boolean adaptsSomeLayers(Model model) {
-        return model.spec().adapter() instanceof Lora lora && !lora.layers().isEmpty();
-    }
-
-    /**
-     * Earlier releases padded a stored adapter to all layers, and the optimizer state of their runs has that layout.
-     */
-    private static Model withSavedLayers(Model model, Storage storage, Path checkpoint) {
-        ModelFolder saved =
-                new ModelFolder(storage, new Path(checkpoint, model.spec().name()));
-        if (!adaptsSomeLayers(model) || model.weights() instanceof RandomAdapter || !saved.has(AdapterConfig.FILE)) {
-            return model;
-        }
-        AdapterConfig config = AdapterConfig.read(
-                saved.text(AdapterConfig.FILE), saved.folder().toString());
-        if (config.root().has(AdapterModules.LAYERS)) {
-            return model;
-        }
-        ModelSpec spec = config.padded(model.spec());
-        PaddedAdapter weights = new PaddedAdapter(model.weights(), model.spec().trained(), spec.trained());
-        return new Model(spec, weights, model.base(), model.hints());
     }
 
     private static Model open(String name, Recipe recipe, Storage storage) {

@@ -1,15 +1,12 @@
 package org.waggle.executor.model;
 
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.EncoderInput;
 import org.waggle.common.recipe.ModelRecipe.Pretrained;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Objective;
-import org.waggle.common.storage.Storage;
 import org.waggle.executor.engine.ScoredToken;
 import org.waggle.executor.engine.config.ClassifierConfig;
 import org.waggle.executor.model.policy.ModelSpec;
@@ -21,26 +18,6 @@ import org.waggle.executor.text.tokenizer.Tokenizer;
 /** Decides the scored token and the padding token of the reward models that a run trains. */
 public final class RewardModels {
     private RewardModels() {}
-
-    /**
-     * Writes the marker file which records that a new run's reward models score at {@link ScoredToken#LAST}. Call this
-     * before the run's recipe is written.
-     */
-    public static void markNewRun(Recipe recipe, Storage storage, RunFolder folder) {
-        if (recipe.phases().stream().anyMatch(phase -> !phase.objective().trainsWriter())) {
-            storage.replace(folder.scoredToken(), ScoredToken.LAST.stored().getBytes(StandardCharsets.UTF_8));
-        }
-    }
-
-    /**
-     * Returns the token at which a run's reward models are scored. A run started by an earlier release has no marker
-     * file, and keeps scoring at the end of the turn.
-     */
-    static ScoredToken scoredToken(Storage storage, RunFolder folder) {
-        return storage.exists(folder.recipe()) && !storage.exists(folder.scoredToken())
-                ? ScoredToken.END_OF_TURN
-                : ScoredToken.LAST;
-    }
 
     /**
      * Records a recipe's input settings in an encoder's configuration.

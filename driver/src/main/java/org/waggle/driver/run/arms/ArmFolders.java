@@ -24,7 +24,7 @@ import org.waggle.driver.run.input.StoredPaths;
 import org.waggle.driver.run.session.RunPart;
 import org.waggle.driver.train.phase.PhasePlugin;
 import org.waggle.driver.train.plan.Lengths;
-import org.waggle.executor.model.RewardModels;
+import org.waggle.executor.model.ModelMigration;
 
 /**
  * Creates the runs of a comparison's arms or of a tuning's trials. Those that start with the same phases share one run
@@ -71,7 +71,7 @@ record ArmFolders(
         });
         if (!folder.isTrial()) {
             new StoredPaths(storage, folder).store(recipe);
-            RewardModels.markNewRun(recipe, storage, folder);
+            ModelMigration.markNewRun(recipe, storage, folder);
         }
         folder.writeRecipe(storage, writer.write(recipe));
         storage.delete(mark);

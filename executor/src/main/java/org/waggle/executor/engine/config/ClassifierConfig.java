@@ -63,13 +63,15 @@ public final class ClassifierConfig {
         return root.path(PROMPTS).asText().equals("plain");
     }
 
-    /**
-     * Returns the token at which the score is read. For models from earlier releases, which recorded only the prompt
-     * format, this is {@code END_OF_TURN}.
-     */
+    /** Returns whether the configuration has a decoder's scored token or an encoder's input format. */
+    public boolean recordsPooling() {
+        return root.has(SCORED_TOKEN) || root.has(INPUT);
+    }
+
+    /** Returns the token at which the score is read. */
     public ScoredToken scoredToken() {
         if (!root.has(SCORED_TOKEN)) {
-            return root.has(PROMPTS) && !root.has(INPUT) ? ScoredToken.END_OF_TURN : ScoredToken.LAST;
+            return ScoredToken.LAST;
         }
         return Stream.of(ScoredToken.values())
                 .filter(token -> token.stored().equals(root.path(SCORED_TOKEN).asText()))
