@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Origin;
+import org.waggle.common.data.Seed;
 import org.waggle.common.spi.DecodingSession;
 import org.waggle.common.spi.Sampler.Request;
 import org.waggle.common.spi.Sampler.Rollout;
@@ -37,6 +38,11 @@ public final class Branches {
     /** Returns the index of this search's sampling request among the rollout's requests. */
     public int requestIndex() {
         return request;
+    }
+
+    /** Returns the seed of a sample's candidate; see {@link Candidates#seed}. */
+    public Seed seed(int sample, int candidate) {
+        return Candidates.seed(request(), sample, candidate);
     }
 
     /** Returns whether any branch has a pending request to sample or to peek at next-token candidates. */

@@ -120,8 +120,7 @@ public final class SearchBatch {
     private Set<Branch> ready() {
         List<Branch> busy = live.stream()
                 .flatMap(each -> each.branches().all().stream())
-                .filter(branch ->
-                        branch.peeking().isPresent() || branch.sampling().isPresent())
+                .filter(Branch::isBusy)
                 .toList();
         Set<Integer> slots = Arrays.stream(pool.ready(slots(busy))).boxed().collect(Collectors.toSet());
         return busy.stream().filter(branch -> slots.contains(branch.slot())).collect(Collectors.toSet());

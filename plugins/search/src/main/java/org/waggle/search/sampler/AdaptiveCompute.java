@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
+import org.waggle.common.data.Records;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.Softmax;
@@ -142,17 +143,9 @@ public record AdaptiveCompute(
 
         private void extend(Branches branches, List<Branch> some, int tokens) {
             double temperature = settings.temperature() * (anneal ? 1 - Math.pow(2, -batches) : 1);
-            SamplingSettings own = new SamplingSettings(
-                    temperature,
-                    settings.topK(),
-                    settings.topP(),
-                    settings.minP(),
-                    settings.minTokens(),
-                    settings.maxTokens(),
-                    settings.stop());
+            SamplingSettings own = Records.with(settings, "temperature", temperature);
             for (Branch branch : some) {
-                Seed seed = Candidates.seed(
-                        branches.request(), sample, sampled + branches.all().indexOf(branch));
+                Seed seed = branches.seed(sample, sampled + branches.all().indexOf(branch));
                 branch.sample(own, seed, each -> each.length() >= tokens);
             }
         }

@@ -15,9 +15,8 @@ import org.waggle.common.spi.Sampler.Rollout;
         + " models.")
 public record BestOfN(
         @Default("8") @Doc(N) int n,
-        @Default("\"\"") @Doc(CHANNEL) String channel,
-        @Default("{}") @Doc(SETTINGS) SamplingSettings settings)
-        implements ChoosingSampler {
+        String channel,
+        @Default("{}") @Doc(SETTINGS) SamplingSettings settings) implements ChoosingSampler, RewardGuidedSampler {
     public BestOfN {
         Check.that(n >= 1, "n", n, "must be >= 1");
     }
@@ -25,16 +24,6 @@ public record BestOfN(
     @Override
     public int choose(Rollout rollout, int request, List<Completion> candidates) {
         return Softmax.argmax(rollout.score(request, candidates));
-    }
-
-    @Override
-    public boolean usesRewards() {
-        return true;
-    }
-
-    @Override
-    public String rewardChannel() {
-        return channel;
     }
 
     @Override

@@ -12,7 +12,6 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Sampler.Rollout;
 import org.waggle.search.branch.Branch;
 import org.waggle.search.branch.Branches;
-import org.waggle.search.branch.Candidates;
 import org.waggle.search.branch.Search;
 import org.waggle.search.branch.SearchBatch;
 
@@ -36,9 +35,9 @@ public record EarlyRejection(
         @Default("\"\\n\"") @Doc("Text that ends a step; empty if a completion is one step.")
         String separator,
 
-        @Default("\"\"") @Doc(CHANNEL) String channel,
+        String channel,
         @Default("{}") @Doc(SETTINGS) SamplingSettings settings)
-        implements GuidedSampler {
+        implements RewardGuidedSampler {
     public EarlyRejection {
         Check.that(beams >= 1 && beams <= Short.MAX_VALUE, "beams", beams, "must be from 1 to " + Short.MAX_VALUE);
         Check.that(
@@ -123,7 +122,7 @@ public record EarlyRejection(
          * beams differ in length, so a token's index alone would repeat the random numbers of an earlier round.
          */
         private void sampleStep(int index, int tokens) {
-            Seed seed = Candidates.seed(branches.request(), sample, index);
+            Seed seed = branches.seed(sample, index);
             branches.get(index)
                     .sample(
                             settings,
@@ -144,15 +143,5 @@ public record EarlyRejection(
     @Override
     public int slotsNeeded() {
         return beams * expansions;
-    }
-
-    @Override
-    public boolean usesRewards() {
-        return true;
-    }
-
-    @Override
-    public String rewardChannel() {
-        return channel;
     }
 }

@@ -8,7 +8,6 @@ import org.waggle.common.spi.Generator;
 import org.waggle.common.spi.Sampler.Rollout;
 import org.waggle.search.branch.Branch;
 import org.waggle.search.branch.Branches;
-import org.waggle.search.branch.Candidates;
 import org.waggle.search.branch.Search;
 import org.waggle.search.branch.SearchBatch;
 
@@ -39,9 +38,9 @@ public record FkSteering(
         @Doc("Return the best particle; false draws one by its weight, which samples the tilted distribution.")
         boolean best,
 
-        @Default("\"\"") @Doc(CHANNEL) String channel,
+        String channel,
         @Default("{}") @Doc(SETTINGS) SamplingSettings settings)
-        implements GuidedSampler {
+        implements RewardGuidedSampler {
     /** The potential function that weights a particle. */
     public enum Potential {
         /** The increase of the particle's reward. */
@@ -95,26 +94,13 @@ public record FkSteering(
         boolean resamples = every > 0 && particles > 1;
         for (int i = 0; i < particles; i++) {
             branches.get(i)
-                    .sample(
-                            settings,
-                            Candidates.seed(branches.request(), sample, i),
-                            branch -> resamples && branch.length() % every == 0);
+                    .sample(settings, branches.seed(sample, i), branch -> resamples && branch.length() % every == 0);
         }
     }
 
     @Override
     public int slotsNeeded() {
         return particles;
-    }
-
-    @Override
-    public boolean usesRewards() {
-        return true;
-    }
-
-    @Override
-    public String rewardChannel() {
-        return channel;
     }
 
     @Override

@@ -7,7 +7,6 @@ import org.waggle.common.spi.Sampler;
 /** A sampler whose completions do not follow the policy's distribution. */
 interface GuidedSampler extends Sampler {
     String SETTINGS = "Sampling parameters.";
-    String CHANNEL = "Name of the reward that guides the search; empty for the composed reward.";
 
     @Override
     default boolean isGuided() {

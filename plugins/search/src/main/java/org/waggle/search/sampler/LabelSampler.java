@@ -11,7 +11,6 @@ import org.waggle.common.spi.Sampler;
 import org.waggle.common.spi.Sampler.Request;
 import org.waggle.common.spi.Sampler.Rollout;
 import org.waggle.search.branch.Branch;
-import org.waggle.search.branch.Candidates;
 import org.waggle.search.branch.SearchBatch;
 
 /**
@@ -45,7 +44,7 @@ public record LabelSampler(
             LabelTrie trie = tries.apply(branches.request());
             branch.sample(
                     settings,
-                    Candidates.seed(branches.request(), sample, 0),
+                    branches.seed(sample, 0),
                     () -> Bias.allowing(trie.next(branch.tokensFrom(0), ends)),
                     any -> false);
         });

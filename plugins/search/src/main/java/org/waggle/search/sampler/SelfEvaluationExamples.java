@@ -15,8 +15,8 @@ import org.waggle.common.data.TokenTrace;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.DecodingSession.Bias;
 import org.waggle.common.spi.Sampler.Rollout;
+import org.waggle.search.branch.Branch;
 import org.waggle.search.branch.Branches;
-import org.waggle.search.branch.Candidates;
 import org.waggle.search.branch.Search;
 import org.waggle.search.branch.SearchBatch;
 
@@ -40,9 +40,9 @@ public record SelfEvaluationExamples(
         @Default("{}") @Doc("How the policy evaluates a candidate.")
         SelfQuestion question,
 
-        @Default("\"\"") @Doc(CHANNEL) String channel,
+        String channel,
         @Default("{}") @Doc(SETTINGS) SamplingSettings settings)
-        implements GuidedSampler {
+        implements RewardGuidedSampler {
     public SelfEvaluationExamples {
         Check.that(truncated >= 0 && truncated <= 1, "truncated", truncated, "must be in [0, 1]");
         Check.that(Double.isFinite(minTieReward), "min-tie-reward", minTieReward, "must be finite");
@@ -54,15 +54,12 @@ public record SelfEvaluationExamples(
         SearchBatch batch = new SearchBatch(rollout, settings);
         batch.runForEachSample(
                 2,
-                (branches, sample) -> Search.inTurn(
-                        branches,
-                        () -> IntStream.range(0, 2)
-                                .forEach(i -> branches.get(i)
-                                        .sample(
-                                                settings,
-                                                Candidates.seed(branches.request(), sample, i),
-                                                any -> false)),
-                        () -> label(rollout, batch, branches, sample)));
+                (pair, sample) ->
+                        Search.inTurn(pair, () -> generate(pair, sample), () -> label(rollout, batch, pair, sample)));
+    }
+
+    private void generate(Branches pair, int sample) {
+        IntStream.range(0, 2).forEach(i -> pair.get(i).sample(settings, pair.seed(sample, i), any -> false));
     }
 
     /** The answer is forced in a search of its own, which gives it its log-probability. */
@@ -88,20 +85,13 @@ public record SelfEvaluationExamples(
         TokenTrace shown = TokenTrace.concat(
                 List.of(first(candidate.trace(), sampled, isImitated), TokenTrace.untrained(before.length - sampled)));
         Bias answer = Bias.allowing(isKept ? encoded.keep() : encoded.restart());
-        batch.add(
-                pair.requestIndex(),
-                concat(pair.request().prompt(), before),
-                1,
-                branches -> Search.inTurn(
-                        branches,
-                        () -> branches.get(0).sample(settings, seed, () -> answer, any -> true),
-                        () -> branches.finish(
-                                sample,
-                                example(
-                                        candidate,
-                                        before,
-                                        shown,
-                                        branches.get(0).completion()))));
+        batch.add(pair.requestIndex(), concat(pair.request().prompt(), before), 1, branches -> {
+            Branch forced = branches.get(0);
+            return Search.inTurn(
+                    branches,
+                    () -> forced.sample(settings, seed, () -> answer, any -> true),
+                    () -> branches.finish(sample, example(candidate, before, shown, forced.completion())));
+        });
     }
 
     private static Completion example(Completion candidate, int[] before, TokenTrace shown, Completion answer) {
@@ -137,15 +127,5 @@ public record SelfEvaluationExamples(
     @Override
     public int reservedTokens() {
         return question.maxTokens();
-    }
-
-    @Override
-    public boolean usesRewards() {
-        return true;
-    }
-
-    @Override
-    public String rewardChannel() {
-        return channel;
     }
 }

@@ -10,7 +10,6 @@ import org.waggle.common.spi.DecodingSession.Bias;
 import org.waggle.common.spi.Sampler.Rollout;
 import org.waggle.search.branch.Branch;
 import org.waggle.search.branch.Branches;
-import org.waggle.search.branch.Candidates;
 import org.waggle.search.branch.Search;
 import org.waggle.search.branch.SearchBatch;
 
@@ -27,9 +26,9 @@ public record ValueAugmented(
         @Default("20") @Doc("Number of the most likely tokens that are scored at each position, >= 2.")
         int candidates,
 
-        @Default("\"\"") @Doc(CHANNEL) String channel,
+        String channel,
         @Default("{}") @Doc(SETTINGS) SamplingSettings settings)
-        implements GuidedSampler {
+        implements RewardGuidedSampler {
     public ValueAugmented {
         Check.that(Double.isFinite(beta), "beta", beta, "must be finite");
         Check.that(candidates >= 2, "candidates", candidates, "must be >= 2");
@@ -58,7 +57,7 @@ public record ValueAugmented(
                 branches.finish(sample, branch.completion());
             } else if (hasPeeked) {
                 Bias bias = bias(branch);
-                branch.sample(settings, Candidates.seed(branches.request(), sample, 0), () -> bias, any -> true);
+                branch.sample(settings, branches.seed(sample, 0), () -> bias, any -> true);
             } else {
                 branch.peek(candidates, new int[0], settings.temperature());
             }
@@ -74,15 +73,5 @@ public record ValueAugmented(
             IntStream.range(0, shifts.length).forEach(i -> shifts[i] = (float) (beta * (values[i] - mean)));
             return new Bias(tokens, shifts, false);
         }
-    }
-
-    @Override
-    public boolean usesRewards() {
-        return true;
-    }
-
-    @Override
-    public String rewardChannel() {
-        return channel;
     }
 }
