@@ -141,18 +141,11 @@ public final class Chain {
         Move move = rule.at(path, step);
         float[] next =
                 move.transition().sample(path.latent(), prediction, move.seed().at(step));
-        return move.weight() > 0 && move.transition().std() > 0
-                ? path.at(next)
-                        .trainedOn(
-                                new Term(
-                                        step,
-                                        query(path, step),
-                                        move.transition(),
-                                        Term.Kind.GAUSSIAN,
-                                        next,
-                                        move.weight()),
-                                prediction)
-                : path.at(next);
+        if (move.weight() > 0 && move.transition().std() > 0) {
+            Term term = new Term(step, query(path, step), move.transition(), Term.Kind.GAUSSIAN, next, move.weight());
+            return path.at(next).trainedOn(term, prediction);
+        }
+        return path.at(next);
     }
 
     /** Advances paths by one denoising step, given the denoiser's predictions for them. */

@@ -16,6 +16,7 @@ import org.waggle.common.spi.Sampler.Request;
 import org.waggle.common.spi.Sampler.Rollout;
 import org.waggle.common.spi.StepContext;
 import org.waggle.flow.image.Image;
+import org.waggle.flow.image.ImageSources;
 import org.waggle.flow.reward.DifferentiableReward;
 import org.waggle.flow.schedule.Vectors;
 
@@ -47,11 +48,6 @@ public final class Denoising {
         return chain;
     }
 
-    /** Returns the codec that decodes latents to outputs. */
-    public Codec codec() {
-        return session.codec();
-    }
-
     /** Returns the training step. */
     public StepContext step() {
         return rollout.step();
@@ -73,6 +69,15 @@ public final class Denoising {
             }
         }
         return paths;
+    }
+
+    /**
+     * Returns a latent of the image that a path's problem has.
+     *
+     * @param user the sampler that needs the image, for the error message
+     */
+    public float[] ownLatent(Particle path, String user, Seed seed) {
+        return session.codec().encode(ImageSources.of(request(path).problem(), user), seed);
     }
 
     /** Returns the seed of the noise that all denoising paths in this path's group share. */
@@ -119,7 +124,7 @@ public final class Denoising {
 
     /** Returns the gradient of the composed reward with respect to a path's clean latent. */
     public float[] rewardGradient(Particle path) {
-        Image image = codec().decode(path.latent());
+        Image image = session.codec().decode(path.latent());
         float[] sum = new float[image.values().length];
         for (Sampler.WeightedReward channel : rollout.rewards()) {
             if (!(channel.reward() instanceof DifferentiableReward reward)) {
@@ -135,7 +140,7 @@ public final class Denoising {
                     reward.gradient(request(path).problem(), image, path.seed().at(channel.name())));
         }
         rollout.spent(path.request(), "reward_gradients", 1);
-        return codec().latentGradient(path.latent(), sum);
+        return session.codec().latentGradient(path.latent(), sum);
     }
 
     /** Backpropagates a gradient from the denoiser's prediction at {@code step} to the path's input latent. */

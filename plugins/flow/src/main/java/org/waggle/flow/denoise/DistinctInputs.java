@@ -29,6 +29,6 @@ public record DistinctInputs(List<DenoiserInput> distinct, int[] indices) {
 
     /** Returns the predictions for the distinct queries, computed in batches of at most {@code batchSize}. */
     public float[][] predict(Denoiser denoiser, int batchSize) {
-        return Batching.map(distinct.size(), batchSize, (from, to) -> denoiser.predict(distinct.subList(from, to)));
+        return Batching.map(distinct, batchSize, denoiser::predict);
     }
 }

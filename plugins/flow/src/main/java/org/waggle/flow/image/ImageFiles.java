@@ -20,9 +20,6 @@ import org.waggle.vision.image.Size;
 
 /** Reads and writes the image files of diffusion models. */
 public final class ImageFiles {
-    /** Maximum size of an image file; larger files are rejected. */
-    public static final int MAX_BYTES = ImageCodecs.MAX_BYTES;
-
     /** Maximum number of pixels in an image file, as in Pillow. */
     private static final long MAX_PIXELS = 178_956_970;
 

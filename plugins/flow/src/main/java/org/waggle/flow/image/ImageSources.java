@@ -11,6 +11,7 @@ import org.waggle.common.storage.Json;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.model.storage.ModelHost;
 import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.vision.image.ImageCodecs;
 
 /** Reads the image that a dataset's value holds or names. */
 public final class ImageSources {
@@ -43,7 +44,7 @@ public final class ImageSources {
         try {
             Storage storage =
                     text.startsWith("file:") ? LOCAL : ModelHost.find().storage();
-            file = storage.read(storage.qualified(text), ImageFiles.MAX_BYTES + 1);
+            file = storage.read(storage.qualified(text), ImageCodecs.MAX_BYTES + 1);
         } catch (RunException e) {
             throw RunException.input("%s", Term.edited(e.marked(), "%.1000s"::formatted));
         }

@@ -3,7 +3,6 @@ package org.waggle.flow.method;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.waggle.common.data.Attachment;
 import org.waggle.common.data.BatchTotals;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
@@ -29,7 +28,7 @@ public record GaussianKl(
 
         @Default("0.04") @Doc("KL coefficient (beta), >= 0; 0 needs no reference model.")
         double klCoefficient)
-        implements Objective {
+        implements Objective, DiffusionOnly {
     public GaussianKl {
         Check.that(objective.values() == 0, "objective", "one that reads values", "must be a policy-only objective");
         Check.nonNegative("kl-coefficient", klCoefficient);
@@ -75,10 +74,5 @@ public record GaussianKl(
     @Override
     public boolean comparesPairs() {
         return objective.comparesPairs();
-    }
-
-    @Override
-    public boolean supports(String mediaType) {
-        return !mediaType.equals(Attachment.TEXT);
     }
 }

@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.waggle.common.data.Attachment;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Moments;
@@ -18,7 +17,7 @@ import org.waggle.flow.sampler.Granular;
  */
 @Doc("Diffusion: the sum of the standardized rewards of each step size, among samples that perturb the same step"
         + " (G²RPO).")
-public record GranularAdvantage() implements AdvantageEstimator {
+public record GranularAdvantage() implements AdvantageEstimator, DiffusionOnly {
     @Override
     public float[][] estimate(ScoredGroup group) {
         List<Completion> completions = group.group().completions();
@@ -53,10 +52,5 @@ public record GranularAdvantage() implements AdvantageEstimator {
     @Override
     public int smallestGroup() {
         return 2;
-    }
-
-    @Override
-    public boolean supports(String mediaType) {
-        return !mediaType.equals(Attachment.TEXT);
     }
 }

@@ -6,6 +6,7 @@ import org.waggle.common.data.GroupSummary;
 import org.waggle.common.data.Pick;
 import org.waggle.common.spi.Selector;
 import org.waggle.common.spi.StepContext;
+import org.waggle.executor.learn.objective.Logistic;
 
 /** RPO's pairs (arXiv:2407.12164): pairs sample 0 with every other sample, labelled y ~ Bernoulli(σ(r₀ - r)). */
 @Doc("Pairs sample 0 with each other completion, and draws which is preferred from their reward difference (RPO).")
@@ -17,10 +18,7 @@ public record ReferencePairs() implements Selector {
                 .flatMap(group -> group.samples().stream()
                         .filter(other -> other.sample() != 0)
                         .map(other -> {
-                            double preferred = 1
-                                    / (1
-                                            + Math.exp(other.reward()
-                                                    - group.sample(0).reward()));
+                            double preferred = Logistic.sigmoid(group.sample(0).reward() - other.reward());
                             double draw = group.id()
                                     .under(context.seed())
                                     .at(other.sample())

@@ -1,7 +1,6 @@
 package org.waggle.flow.method;
 
 import java.util.List;
-import org.waggle.common.data.Attachment;
 import org.waggle.common.data.BatchTotals;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
@@ -21,7 +20,7 @@ import org.waggle.executor.learn.objective.Dpo;
  * </pre>
  */
 @Doc("Diffusion: the denoising loss of a pair's first image, plus DPO on both images' denoising losses (RPO).")
-public record RpoLoss(@Default("1") @Doc("DPO beta, > 0.") double beta) implements Objective {
+public record RpoLoss(@Default("1") @Doc("DPO beta, > 0.") double beta) implements Objective, DiffusionOnly {
     public RpoLoss {
         new Dpo(beta, true);
     }
@@ -50,10 +49,5 @@ public record RpoLoss(@Default("1") @Doc("DPO beta, > 0.") double beta) implemen
     @Override
     public boolean comparesPairs() {
         return true;
-    }
-
-    @Override
-    public boolean supports(String mediaType) {
-        return !mediaType.equals(Attachment.TEXT);
     }
 }

@@ -2,7 +2,6 @@ package org.waggle.flow.method;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.waggle.common.data.Attachment;
 import org.waggle.common.data.BatchTotals;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
@@ -38,7 +37,7 @@ public record TreeLoss(
 
         @Default("0.1") @Doc("Weight of the regression, >= 0.")
         double tuningWeight)
-        implements Objective {
+        implements Objective, DiffusionOnly {
     public TreeLoss {
         Check.that(clipLow > 0 && clipLow < 1, "clip-low", clipLow, "must be in (0, 1)");
         Check.that(clipHigh >= clipLow && clipHigh < 1, "clip-high", clipHigh, "must be in [clip-low, 1)");
@@ -77,10 +76,5 @@ public record TreeLoss(
         double ratio = Math.exp((double) sequence.logp()[token] - sequence.oldLogp()[token]);
         double bounded = Math.max(1 - range, Math.min(1 + range, ratio)) * advantage;
         return ratio * advantage <= bounded ? new Gain(ratio * advantage, ratio * advantage) : new Gain(bounded, 0);
-    }
-
-    @Override
-    public boolean supports(String mediaType) {
-        return !mediaType.equals(Attachment.TEXT);
     }
 }

@@ -1,22 +1,18 @@
 package org.waggle.flow.network;
 
+import java.util.List;
+import java.util.function.Function;
+
 /** Computes rows in batches of a bounded size. */
 public final class Batching {
     private Batching() {}
 
-    /** Computes the rows [from, to). */
-    @FunctionalInterface
-    public interface Rows {
-        /** Returns the rows [from, to). */
-        float[][] of(int from, int to);
-    }
-
-    /** Returns all rows, in order. */
-    public static float[][] map(int count, int batchSize, Rows rows) {
-        float[][] all = new float[count][];
-        for (int from = 0; from < count; from += batchSize) {
-            int to = Math.min(count, from + batchSize);
-            System.arraycopy(rows.of(from, to), 0, all, from, to - from);
+    /** Returns a row for each input, in order. */
+    public static <T> float[][] map(List<T> inputs, int batchSize, Function<List<T>, float[][]> rows) {
+        float[][] all = new float[inputs.size()][];
+        for (int from = 0; from < all.length; from += batchSize) {
+            int to = Math.min(all.length, from + batchSize);
+            System.arraycopy(rows.apply(inputs.subList(from, to)), 0, all, from, to - from);
         }
         return all;
     }

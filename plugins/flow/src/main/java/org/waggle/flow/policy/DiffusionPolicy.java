@@ -71,7 +71,7 @@ final class DiffusionPolicy implements Policy, Denoiser {
 
     @Override
     public GradientAccumulator accumulator() {
-        return new Accumulator(network.gradient());
+        return new Accumulator();
     }
 
     @Override
@@ -118,11 +118,7 @@ final class DiffusionPolicy implements Policy, Denoiser {
     }
 
     private final class Accumulator implements GradientAccumulator {
-        private final TorchModule.Gradient gradient;
-
-        Accumulator(TorchModule.Gradient gradient) {
-            this.gradient = gradient;
-        }
+        private final TorchModule.Gradient gradient = network.gradient();
 
         @Override
         public Policy policy() {

@@ -121,13 +121,11 @@ public record ClipSimilarity(
         float[] encoded =
                 open.text.infer(ClipText.inputs(tokens, tokenizer, Math.min(tokens.length, open.parts.positions)))[0];
         float[] ofText = unit(Arrays.copyOfRange(encoded, encoded.length - size, encoded.length));
-        return new Anchors(
-                ofText,
-                imageWeight == 0
-                        ? ofText
-                        : unit(
-                                ImageModelReward.encoded(
-                                        open.vision, List.of(ImageSources.of(problem, "image-weight")))[0]));
+        if (imageWeight == 0) {
+            return new Anchors(ofText, ofText);
+        }
+        Image own = ImageSources.of(problem, "image-weight");
+        return new Anchors(ofText, unit(ImageModelReward.encoded(open.vision, List.of(own))[0]));
     }
 
     private static float[] unit(float[] vector) {

@@ -47,7 +47,7 @@ interface ImageModelReward extends DifferentiableReward, ModelUse {
 
     /** Returns an encoder's output for images of one size, [images][values]. */
     static float[][] encoded(TorchModule encoder, List<Image> images) {
-        return Batching.map(images.size(), BATCH_SIZE, (from, to) -> encoder.infer(inputs(images.subList(from, to))));
+        return Batching.map(images, BATCH_SIZE, batch -> encoder.infer(inputs(batch)));
     }
 
     static List<TensorRows> inputs(List<Image> images) {

@@ -55,9 +55,4 @@ public record Branching(
         int first = (int) Math.max(2, Math.round(firstShare * steps));
         return steps - first - (int) ((steps - first + 1) * context.progress());
     }
-
-    @Override
-    public boolean usesRewards() {
-        return true;
-    }
 }

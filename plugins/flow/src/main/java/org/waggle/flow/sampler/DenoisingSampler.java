@@ -42,6 +42,11 @@ interface DenoisingSampler extends Sampler {
         return !mediaType.equals(Attachment.TEXT);
     }
 
+    @Override
+    default boolean usesRewards() {
+        return true;
+    }
+
     static void check(int steps, double noise) {
         Check.that(steps >= 2, "steps", steps, "must be >= 2");
         Check.positive("noise", noise);

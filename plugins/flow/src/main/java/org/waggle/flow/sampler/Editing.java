@@ -6,10 +6,10 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 import org.waggle.flow.denoise.Chain;
+import org.waggle.flow.denoise.DenoiserInput;
 import org.waggle.flow.denoise.Denoising;
 import org.waggle.flow.denoise.Particle;
 import org.waggle.flow.denoise.Term;
-import org.waggle.flow.image.ImageSources;
 
 /**
  * InstructVideo's reward fine-tuning as editing (arXiv:2312.12490): the problem's own clip is noised part of the way
@@ -38,34 +38,22 @@ public record Editing(
         int last = steps - 2;
         int start = Math.min(last, steps - (int) Math.round(strength * steps));
         List<Particle> noised = run.paths().stream()
-                .map(path -> path.at(chain.level(start)
-                        .noised(
-                                run.codec()
-                                        .encode(
-                                                ImageSources.of(
-                                                        run.request(path).problem(), "the sampler editing"),
-                                                path.seed().at("latent")),
-                                path.latent())))
+                .map(path -> {
+                    float[] own = run.ownLatent(
+                            path, "the sampler editing", path.seed().at("latent"));
+                    return path.at(chain.level(start).noised(own, path.latent()));
+                })
                 .toList();
         List<Particle> paths = chain.run(noised, start, last, chain.untrained(0));
         float[][] predictions = chain.predict(paths, last);
         List<Particle> clean = run.estimates(paths, predictions, last);
         return IntStream.range(0, paths.size())
-                .mapToObj(i -> clean.get(i)
-                        .trainedOn(
-                                new Term(
-                                        last,
-                                        chain.query(paths.get(i), last),
-                                        chain.clean(last),
-                                        Term.Kind.LINEAR,
-                                        run.rewardGradient(clean.get(i)),
-                                        1),
-                                predictions[i]))
+                .mapToObj(i -> {
+                    DenoiserInput query = chain.query(paths.get(i), last);
+                    float[] gradient = run.rewardGradient(clean.get(i));
+                    Term term = new Term(last, query, chain.clean(last), Term.Kind.LINEAR, gradient, 1);
+                    return clean.get(i).trainedOn(term, predictions[i]);
+                })
                 .toList();
-    }
-
-    @Override
-    public boolean usesRewards() {
-        return true;
     }
 }

@@ -99,9 +99,4 @@ public record Granular(
     private int branch(Particle path) {
         return path.sample() % branches;
     }
-
-    @Override
-    public boolean usesRewards() {
-        return true;
-    }
 }

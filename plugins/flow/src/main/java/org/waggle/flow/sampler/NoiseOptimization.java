@@ -98,9 +98,4 @@ public record NoiseOptimization(
         double norm = Math.sqrt(Vectors.dot(total, total));
         return Vectors.of(total.length, i -> Double.isFinite(norm) ? total[i] * Math.min(1, clip / norm) : 0);
     }
-
-    @Override
-    public boolean usesRewards() {
-        return true;
-    }
 }

@@ -114,9 +114,4 @@ public record NoiseTree(
     public SamplingSettings settings() {
         return new SamplingSettings(1, 0, 1, 0, steps + depth);
     }
-
-    @Override
-    public boolean usesRewards() {
-        return true;
-    }
 }

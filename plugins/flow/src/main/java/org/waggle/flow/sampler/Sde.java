@@ -46,4 +46,9 @@ public record Sde(
     double noiseAt(int step) {
         return noise * (finalFraction + (1 - finalFraction) * (1 + Math.cos(Math.PI * step / (steps - 1))) / 2);
     }
+
+    @Override
+    public boolean usesRewards() {
+        return false;
+    }
 }

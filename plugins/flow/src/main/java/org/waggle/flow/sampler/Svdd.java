@@ -70,9 +70,4 @@ public record Svdd(
         }
         return List.of(paths);
     }
-
-    @Override
-    public boolean usesRewards() {
-        return true;
-    }
 }

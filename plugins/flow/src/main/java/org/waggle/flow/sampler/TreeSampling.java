@@ -122,13 +122,8 @@ public record TreeSampling(
             List<Particle> starts = growing.stream()
                     .map(trail -> {
                         Seed seed = trail.get(0).path.seed().at("rollout").at(rollout);
-                        return trail.get(level)
-                                .path
-                                .with(seed)
-                                .at(
-                                        level == 0
-                                                ? chain.initial(seed)
-                                                : trail.get(level).path.latent());
+                        Particle start = trail.get(level).path.with(seed);
+                        return level == 0 ? start.at(chain.initial(seed)) : start;
                     })
                     .toList();
             List<Particle> reached = chain.run(
@@ -189,10 +184,5 @@ public record TreeSampling(
                     sample.seed().at("read").at(depth)));
         }
         return node;
-    }
-
-    @Override
-    public boolean usesRewards() {
-        return true;
     }
 }
