@@ -2,10 +2,10 @@ package org.waggle.testbeds.instruction;
 
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import org.waggle.common.data.Problem;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.Names;
 
 /**
  * A verifiable constraint on a text, such as {@code starts-with a}.
@@ -17,52 +17,27 @@ record Constraint(Kind kind, String value) {
     static final String COLUMN = "constraints";
 
     enum Kind {
-        STARTS_WITH("starts with %s") {
-            @Override
-            boolean holds(String text, String value) {
-                return text.startsWith(value);
-            }
-        },
-        CONTAINS("has %s in it") {
-            @Override
-            boolean holds(String text, String value) {
-                return text.contains(value);
-            }
-        },
-        ENDS_WITH("ends with %s") {
-            @Override
-            boolean holds(String text, String value) {
-                return text.endsWith(value);
-            }
-        },
-        LENGTH("is %s long") {
-            @Override
-            boolean holds(String text, String value) {
-                return text.codePointCount(0, text.length()) == Integer.parseInt(value.strip());
-            }
-        },
-        WITHOUT("has no %s") {
-            @Override
-            boolean holds(String text, String value) {
-                return !text.contains(value);
-            }
-        };
+        STARTS_WITH("starts with %s"),
+        CONTAINS("has %s in it"),
+        ENDS_WITH("ends with %s"),
+        LENGTH("is %s long"),
+        WITHOUT("has no %s");
 
         private final String wording;
 
         Kind(String wording) {
             this.wording = wording;
         }
-
-        abstract boolean holds(String text, String value);
-
-        private String id() {
-            return name().toLowerCase(Locale.ROOT).replace('_', '-');
-        }
     }
 
     boolean holds(String text) {
-        return kind.holds(text, value);
+        return switch (kind) {
+            case STARTS_WITH -> text.startsWith(value);
+            case CONTAINS -> text.contains(value);
+            case ENDS_WITH -> text.endsWith(value);
+            case LENGTH -> text.codePointCount(0, text.length()) == Integer.parseInt(value.strip());
+            case WITHOUT -> !text.contains(value);
+        };
     }
 
     /** Returns the constraint as worded in a prompt. */
@@ -72,7 +47,7 @@ record Constraint(Kind kind, String value) {
 
     @Override
     public String toString() {
-        return kind.id() + " " + value;
+        return Names.of(kind) + " " + value;
     }
 
     /**
@@ -100,10 +75,10 @@ record Constraint(Kind kind, String value) {
     }
 
     private static Optional<Constraint> of(String line) {
+        String[] parts = line.split(" ", 2);
         return Arrays.stream(Kind.values())
-                .filter(kind -> line.startsWith(kind.id() + " ")
-                        && line.length() > kind.id().length() + 1)
-                .map(kind -> new Constraint(kind, line.substring(kind.id().length() + 1)))
+                .filter(kind -> Names.of(kind).equals(parts[0]) && parts.length == 2 && !parts[1].isEmpty())
+                .map(kind -> new Constraint(kind, parts[1]))
                 .findFirst();
     }
 
@@ -112,6 +87,6 @@ record Constraint(Kind kind, String value) {
                 "Invalid constraints: '%s' of problem %s (must be lines such as starts-with a; known: %s)",
                 line,
                 problem.id(),
-                String.join(", ", Arrays.stream(Kind.values()).map(Kind::id).toList()));
+                String.join(", ", Arrays.stream(Kind.values()).map(Names::of).toList()));
     }
 }

@@ -59,12 +59,6 @@ public record LetterPreferences(
         return "letter-preferences";
     }
 
-    /** Returns 0: the SFT completions are mediocre by design, so no noise is added to them. */
-    @Override
-    public double demonstrationNoise() {
-        return 0;
-    }
-
     @Override
     public Problem sample(Seed seed, Split split) {
         String asked = question(seed, split, this::sampleLetters);
@@ -104,7 +98,9 @@ public record LetterPreferences(
         return Character.toString('a' + index % ALPHABET);
     }
 
-    /** Samples random letters with occasional target bigrams. */
+    /**
+     * Samples random letters with occasional target bigrams. These are mediocre by design, and get no further noise.
+     */
     @Override
     public String completion(Problem problem, Seed seed) {
         List<String> pairs = GoldLetters.pairs(problem).stream().sorted().toList();
