@@ -1,12 +1,12 @@
 package org.waggle.curation.preference;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.waggle.common.storage.Json;
 import org.waggle.curation.preference.Decision.Action;
 
 /**
@@ -41,12 +41,7 @@ public record CurationSummary(List<Count> counts, List<String> notes, String kep
 
     String json() {
         ObjectNode root = JsonNodeFactory.instance.objectNode();
-        ArrayNode decisions = root.putArray("decisions");
-        counts.forEach(count -> decisions
-                .addObject()
-                .put("action", count.action())
-                .put("reason", count.reason())
-                .put("pairs", count.pairs()));
+        root.set("decisions", Json.tree(counts));
         return root.<ObjectNode>set("task", task()).toPrettyString() + "\n";
     }
 

@@ -36,26 +36,18 @@ record PairScorer(PairReader reader, List<ScoreWorker> rewards, VerifiedBroadcas
 
     @Override
     public Iterator<Row> call(Iterator<Row> rows) {
-        return new Iterator<>() {
-            private Iterator<Row> batch = Collections.emptyIterator();
+        return Stream.generate(() -> nextBatch(rows))
+                .takeWhile(batch -> !batch.isEmpty())
+                .flatMap(batch -> scored(batch).stream())
+                .iterator();
+    }
 
-            @Override
-            public boolean hasNext() {
-                return batch.hasNext() || rows.hasNext();
-            }
-
-            @Override
-            public Row next() {
-                if (!batch.hasNext()) {
-                    List<Row> taken = new ArrayList<>();
-                    while (rows.hasNext() && taken.size() < BATCH) {
-                        taken.add(rows.next());
-                    }
-                    batch = scored(taken).iterator();
-                }
-                return batch.next();
-            }
-        };
+    private static List<Row> nextBatch(Iterator<Row> rows) {
+        List<Row> batch = new ArrayList<>();
+        while (rows.hasNext() && batch.size() < BATCH) {
+            batch.add(rows.next());
+        }
+        return batch;
     }
 
     private List<Row> scored(List<Row> rows) {

@@ -75,7 +75,7 @@ record PairWriter(Rule rule, PairColumns columns, boolean flips, String folder, 
         Decision decision = decide(scored);
         ObjectNode row = Rows.parse(scored.getAs(Rows.COLUMNS));
         if (scored.<Boolean>getAs(Rows.VALID)) {
-            relabel(row, decision);
+            relabel(columns, row, decision.action());
         }
         ObjectNode audit =
                 row.putObject(COLUMN).put("action", decision.action().label()).put("reason", decision.reason());
@@ -102,10 +102,11 @@ record PairWriter(Rule rule, PairColumns columns, boolean flips, String folder, 
         return flips ? decision : decision.withoutFlip();
     }
 
-    private void relabel(ObjectNode row, Decision decision) {
+    /** Gives a valid row one chosen and one rejected side, which are swapped if the pair is flipped. */
+    static void relabel(PairColumns columns, ObjectNode row, Action action) {
         try {
             columns.binarize(row);
-            if (decision.action() == Action.FLIPPED) {
+            if (action == Action.FLIPPED) {
                 columns.flip(row);
             }
         } catch (BadRow e) {

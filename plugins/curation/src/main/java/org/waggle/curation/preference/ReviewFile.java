@@ -14,7 +14,6 @@ import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.format.PairColumns;
-import org.waggle.driver.dataset.schema.BadRow;
 
 /**
  * The pairs that people should label, as in the first stage of Skywork-Reward-V2 (arXiv:2507.01352): those whose label
@@ -52,11 +51,7 @@ record ReviewFile(int limit, PairColumns columns) {
     private String line(Row scored) {
         ObjectNode row = Rows.parse(scored.getAs(Rows.COLUMNS));
         row.remove(PairWriter.COLUMN);
-        try {
-            columns.binarize(row);
-        } catch (BadRow e) {
-            throw new IllegalStateException("A validated row is invalid", e);
-        }
+        PairWriter.relabel(columns, row, Decision.Action.KEPT);
         return row + "\n";
     }
 }

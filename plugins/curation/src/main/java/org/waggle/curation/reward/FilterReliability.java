@@ -3,7 +3,6 @@ package org.waggle.curation.reward;
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -11,6 +10,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import org.waggle.common.data.Moments;
+import org.waggle.common.recipe.Names;
 import org.waggle.driver.run.evaluation.RankingMetric;
 import org.waggle.driver.train.stage.heldout.Measurement;
 import org.waggle.research.selector.PolicyFiltration;
@@ -62,9 +62,7 @@ public final class FilterReliability implements RankingMetric {
         Map<String, UnaryOperator<double[]>> filters = new TreeMap<>();
         filters.put("all", scores -> DoubleStream.of(scores).map(score -> 1).toArray());
         for (Filter filter : Filter.values()) {
-            filters.put(
-                    filter.name().toLowerCase(Locale.ROOT).replace('_', '-'),
-                    new PolicyFiltration(filter, 1, 2)::weights);
+            filters.put(Names.of(filter), new PolicyFiltration(filter, 1, 2)::weights);
         }
         return filters;
     }

@@ -1,6 +1,5 @@
 package org.waggle.remote.openenv;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -118,11 +117,9 @@ final class OpenEnvSession implements AutoCloseable {
             socket.abort();
             throw failure(service, "no response to %s: %s".formatted(type, service.excerpt(entry.text())));
         }
-        try {
-            return Json.parse(entry.text());
-        } catch (JsonProcessingException e) {
-            throw failure(service, "the response to %s is not JSON: %s".formatted(type, service.excerpt(entry.text())));
-        }
+        return Json.tryParse(entry.text())
+                .orElseThrow(() -> failure(
+                        service, "the response to %s is not JSON: %s".formatted(type, service.excerpt(entry.text()))));
     }
 
     /**

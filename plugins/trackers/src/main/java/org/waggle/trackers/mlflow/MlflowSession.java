@@ -115,11 +115,9 @@ final class MlflowSession implements TrackingSession {
         };
         server.post(
                 "runs/update",
-                named().put("status", status).put("end_time", Instant.now().toEpochMilli()));
-    }
-
-    private ObjectNode named() {
-        return Server.JSON.createObjectNode().put("run_id", run.id());
+                Server.about(run.id())
+                        .put("status", status)
+                        .put("end_time", Instant.now().toEpochMilli()));
     }
 
     private boolean isListed() {

@@ -42,9 +42,7 @@ record ModelMetadata(Signature signature) {
 
     /** Returns the {@code MLmodel} file of a folder among a run's artifacts. */
     String mlModel(String runId, String folder) {
-        ObjectNode model = Server.JSON
-                .createObjectNode()
-                .put("run_id", runId)
+        ObjectNode model = Server.about(runId)
                 .put("artifact_path", folder)
                 .put("model_uuid", UUID.randomUUID().toString().replace("-", ""))
                 .put("utc_time_created", TIME.format(LocalDateTime.now(ZoneOffset.UTC)));

@@ -77,6 +77,11 @@ final class Server {
                 : Optional.of(json(accepted(response)));
     }
 
+    /** Returns the body of a request about a run. */
+    static ObjectNode about(String run) {
+        return JSON.createObjectNode().put("run_id", run);
+    }
+
     JsonNode post(String call, ObjectNode body) {
         HttpRequest.Builder request = request(CALLS + call, PATIENCE).header("Content-Type", "application/json");
         return json(accepted(sent(request.POST(BodyPublishers.ofString(body.toString())))));
@@ -89,16 +94,14 @@ final class Server {
      */
     void log(String run, String kind, List<ObjectNode> things, int maxAtOnce) {
         for (int from = 0; from < things.size(); from += maxAtOnce) {
-            ObjectNode body = JSON.createObjectNode().put("run_id", run);
+            ObjectNode body = about(run);
             body.putArray(kind).addAll(things.subList(from, Math.min(from + maxAtOnce, things.size())));
             post("runs/log-batch", body);
         }
     }
 
     void tag(String run, String key, String value) {
-        post(
-                "runs/set-tag",
-                JSON.createObjectNode().put("run_id", run).put("key", key).put("value", value));
+        post("runs/set-tag", about(run).put("key", key).put("value", value));
     }
 
     String artifact(String path) {

@@ -54,9 +54,7 @@ record ServerRun(String id, String artifacts, Map<String, Long> newest, Map<Stri
                 .orElseGet(() -> created(server, experimentId(server, target), run, Map.of()));
         String id = opened.path("info").path(RUN_ID).asText();
         if (known.isPresent() || target.runId().isPresent()) {
-            server.post(
-                    "runs/update",
-                    Server.JSON.createObjectNode().put(RUN_ID, id).put("status", "RUNNING"));
+            server.post("runs/update", Server.about(id).put("status", "RUNNING"));
         }
         if (known.isEmpty()) {
             run.files().write(FILE, ids.put(key, id).toPrettyString());

@@ -44,16 +44,8 @@ final class Events {
         Message tensor = new Message().number(1, DT_STRING).message(2, shape);
         rows.forEach(row -> row.forEach(cell -> tensor.text(8, cell)));
         Message metadata = new Message().message(1, new Message().text(1, "text"));
-        return event(time, step)
-                .message(
-                        SUMMARY,
-                        new Message()
-                                .message(
-                                        VALUE,
-                                        new Message()
-                                                .text(TAG, name)
-                                                .message(8, tensor)
-                                                .message(9, metadata)));
+        Message value = new Message().text(TAG, name).message(8, tensor).message(9, metadata);
+        return event(time, step).message(SUMMARY, new Message().message(VALUE, value));
     }
 
     private static Message event(Instant time, int step) {

@@ -18,6 +18,7 @@ import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.failure.Secrets;
 import org.waggle.common.storage.JarText;
+import org.waggle.executor.call.guard.Background;
 import org.waggle.executor.host.hub.HubEnvironment;
 
 /** A Python process that runs {@code wandb_client.py}. Each call and each reply is a line of JSON. */
@@ -84,9 +85,7 @@ final class Client implements AutoCloseable {
             return JSON.readTree(Objects.requireNonNull(
                     process.inputReader(StandardCharsets.UTF_8).readLine()));
         });
-        Thread thread = new Thread(exchange, "wandb-call");
-        thread.setDaemon(true);
-        thread.start();
+        Background.daemons("wandb-call").newThread(exchange).start();
         JsonNode reply = await(exchange);
         if (reply.has("error")) {
             throw new RunException(
