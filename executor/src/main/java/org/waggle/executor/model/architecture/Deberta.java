@@ -3,14 +3,13 @@ package org.waggle.executor.model.architecture;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
-import org.waggle.common.architecture.Architecture;
 import org.waggle.common.architecture.Block;
 import org.waggle.common.architecture.ConfigNode;
 import org.waggle.common.architecture.Head;
 import org.waggle.common.architecture.Network;
 
 /** DeBERTa-v2 (arXiv:2006.03654) and DeBERTa-v3, which has the same model type. */
-final class Deberta implements Architecture {
+final class Deberta extends Family {
     private static final EncoderSizes DEFAULTS = new EncoderSizes(1536, 6144, 24);
     private static final String ENCODER = "deberta.encoder.";
     private static final String RELATIVE = "relative_attention";
@@ -21,14 +20,8 @@ final class Deberta implements Architecture {
      */
     private static final long SCORE_COPIES = 4;
 
-    @Override
-    public String modelType() {
-        return "deberta-v2";
-    }
-
-    @Override
-    public List<String> classes() {
-        return List.of("DebertaV2ForSequenceClassification", "DebertaV2ForMaskedLM", "DebertaV2Model");
+    Deberta() {
+        super("deberta-v2", "DebertaV2ForSequenceClassification", "DebertaV2ForMaskedLM", "DebertaV2Model");
     }
 
     @Override

@@ -1,7 +1,6 @@
 package org.waggle.executor.model.architecture;
 
 import java.util.List;
-import org.waggle.common.architecture.Architecture;
 import org.waggle.common.architecture.Block;
 import org.waggle.common.architecture.ConfigNode;
 import org.waggle.common.architecture.Head;
@@ -11,17 +10,11 @@ import org.waggle.common.architecture.Network;
  * DistilBERT (arXiv:1910.01108): BERT with different weight names, no token types and a ReLU in its classification
  * head.
  */
-final class DistilBert implements Architecture {
+final class DistilBert extends Family {
     private static final String POOLER = "pre_classifier";
 
-    @Override
-    public String modelType() {
-        return "distilbert";
-    }
-
-    @Override
-    public List<String> classes() {
-        return List.of("DistilBertForSequenceClassification", "DistilBertForMaskedLM", "DistilBertModel");
+    DistilBert() {
+        super("distilbert", "DistilBertForSequenceClassification", "DistilBertForMaskedLM", "DistilBertModel");
     }
 
     @Override

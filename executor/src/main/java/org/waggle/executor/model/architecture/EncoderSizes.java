@@ -25,8 +25,7 @@ record EncoderSizes(int hidden, int intermediate, int heads) {
 
     /** Returns an architecture's script together with {@code encoder.py}. */
     static Script script(String name) {
-        String folder = "/torchscript/architectures/";
-        return Script.of(EncoderSizes.class, folder + name, folder + "encoder.py");
+        return DecoderModules.script(name, "encoder.py");
     }
 
     /** Replaces the sizes that a configuration sets. */

@@ -1,26 +1,17 @@
 package org.waggle.executor.model.architecture;
 
-import java.util.List;
-import org.waggle.common.architecture.Architecture;
 import org.waggle.common.architecture.Attention;
 import org.waggle.common.architecture.Block;
 import org.waggle.common.architecture.ConfigNode;
 import org.waggle.common.architecture.Head;
 import org.waggle.common.architecture.Network;
-import org.waggle.common.architecture.Script;
 
 /** GPT-2 (Radford et al., 2019) and DistilGPT2, without dropout. */
-final class Gpt2 implements Architecture {
+final class Gpt2 extends Family {
     private static final String EMBEDDINGS = "transformer.wte";
 
-    @Override
-    public String modelType() {
-        return "gpt2";
-    }
-
-    @Override
-    public List<String> classes() {
-        return List.of("GPT2LMHeadModel", "GPT2ForSequenceClassification");
+    Gpt2() {
+        super("gpt2", "GPT2LMHeadModel", "GPT2ForSequenceClassification");
     }
 
     @Override
@@ -33,9 +24,8 @@ final class Gpt2 implements Architecture {
         int layers = config.size("num_hidden_layers", config.size("n_layer", 12));
         int vocabulary = config.size("vocab_size", 50_257);
         int inner = config.size("n_inner", 4 * hidden);
-        Script script = Script.of(Gpt2.class, "/torchscript/architectures/gpt2.py");
-        Network.Builder network =
-                Network.builder(script, vocabulary, hidden, positions).staticDecoding();
+        Network.Builder network = Network.builder(DecoderModules.script("gpt2.py"), vocabulary, hidden, positions)
+                .staticDecoding();
         network.outer()
                 .embedding(EMBEDDINGS, vocabulary, hidden)
                 .embedding("transformer.wpe", positions, hidden)

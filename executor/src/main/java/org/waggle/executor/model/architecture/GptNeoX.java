@@ -1,7 +1,5 @@
 package org.waggle.executor.model.architecture;
 
-import java.util.List;
-import org.waggle.common.architecture.Architecture;
 import org.waggle.common.architecture.Attention;
 import org.waggle.common.architecture.Block;
 import org.waggle.common.architecture.ConfigNode;
@@ -11,20 +9,14 @@ import org.waggle.common.architecture.RopeConfig;
 import org.waggle.common.architecture.RotaryEmbedding;
 
 /** GPT-NeoX (arXiv:2204.06745), the architecture of Pythia, with transformers' defaults and without dropout. */
-record GptNeoX() implements Architecture {
+final class GptNeoX extends Family {
     private static final String EMBEDDINGS = "gpt_neox.embed_in";
 
     /** Transformers 5 calls this module {@code lm_head} in memory, but still saves it under the published name. */
     private static final String HEAD = "embed_out";
 
-    @Override
-    public String modelType() {
-        return "gpt_neox";
-    }
-
-    @Override
-    public List<String> classes() {
-        return List.of("GPTNeoXForCausalLM", "GPTNeoXForSequenceClassification");
+    GptNeoX() {
+        super("gpt_neox", "GPTNeoXForCausalLM", "GPTNeoXForSequenceClassification");
     }
 
     @Override

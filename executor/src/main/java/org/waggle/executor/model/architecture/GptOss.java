@@ -2,7 +2,6 @@ package org.waggle.executor.model.architecture;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
-import org.waggle.common.architecture.Architecture;
 import org.waggle.common.architecture.Attention;
 import org.waggle.common.architecture.Block;
 import org.waggle.common.architecture.ConfigNode;
@@ -13,17 +12,11 @@ import org.waggle.common.architecture.RotaryEmbedding;
 import org.waggle.common.architecture.SlidingWindows;
 
 /** OpenAI's gpt-oss (arXiv:2508.10925), with transformers' defaults. Training adds no load-balancing loss. */
-record GptOss() implements Architecture {
+final class GptOss extends Family {
     private static final String EXPERTS = "mlp.experts";
 
-    @Override
-    public String modelType() {
-        return "gpt_oss";
-    }
-
-    @Override
-    public List<String> classes() {
-        return List.of("GptOssForCausalLM", "GptOssForSequenceClassification");
+    GptOss() {
+        super("gpt_oss", "GptOssForCausalLM", "GptOssForSequenceClassification");
     }
 
     @Override

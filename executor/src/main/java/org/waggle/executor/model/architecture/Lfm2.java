@@ -1,7 +1,6 @@
 package org.waggle.executor.model.architecture;
 
 import java.util.List;
-import org.waggle.common.architecture.Architecture;
 import org.waggle.common.architecture.Attention;
 import org.waggle.common.architecture.Block;
 import org.waggle.common.architecture.ConfigNode;
@@ -14,19 +13,13 @@ import org.waggle.common.architecture.RotaryEmbedding;
  * The dense models of LFM2 and LFM2.5, with transformers' defaults: layers with a short gated convolution, interleaved
  * with attention layers. Where a setting has two keys, Liquid AI's own wins, as in transformers.
  */
-record Lfm2() implements Architecture {
+final class Lfm2 extends Family {
     private static final String EMBEDDINGS = "model.embed_tokens";
     private static final String ATTENTION_LAYERS = "full_attn_idxs";
     private static final String MULTIPLIER = "block_ffn_dim_multiplier";
 
-    @Override
-    public String modelType() {
-        return "lfm2";
-    }
-
-    @Override
-    public List<String> classes() {
-        return List.of("Lfm2ForCausalLM");
+    Lfm2() {
+        super("lfm2", "Lfm2ForCausalLM");
     }
 
     @Override

@@ -5,7 +5,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.waggle.common.architecture.Architecture;
 import org.waggle.common.architecture.ConfigNode;
 import org.waggle.common.architecture.Network;
 import org.waggle.common.architecture.RopeConfig;
@@ -18,13 +17,11 @@ import org.waggle.executor.model.architecture.LlamaVariant.Multipliers;
  * A decoder family whose layers are Llama's, apart from weight names, attention masks, RoPE tables or constants.
  * Subclasses override the parts that differ.
  */
-abstract class LlamaFamily implements Architecture {
+abstract class LlamaFamily extends Family {
     static final String POSITIONS = "max_position_embeddings";
     static final String KEY_VALUE_HEADS = "num_key_value_heads";
     static final double DEFAULT_THETA = 10_000;
 
-    private final String modelType;
-    private final String classPrefix;
     private final Map<String, Object> defaults;
 
     /**
@@ -34,19 +31,8 @@ abstract class LlamaFamily implements Architecture {
      *     not get its default
      */
     LlamaFamily(String modelType, String classPrefix, Map<String, Object> defaults) {
-        this.modelType = modelType;
-        this.classPrefix = classPrefix;
+        super(modelType, classPrefix + "ForCausalLM", classPrefix + "ForSequenceClassification");
         this.defaults = defaults;
-    }
-
-    @Override
-    public String modelType() {
-        return modelType;
-    }
-
-    @Override
-    public List<String> classes() {
-        return List.of(classPrefix + "ForCausalLM", classPrefix + "ForSequenceClassification");
     }
 
     @Override

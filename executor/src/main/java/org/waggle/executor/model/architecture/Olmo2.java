@@ -2,7 +2,6 @@ package org.waggle.executor.model.architecture;
 
 import java.util.Collections;
 import java.util.List;
-import org.waggle.common.architecture.Architecture;
 import org.waggle.common.architecture.Attention;
 import org.waggle.common.architecture.Block;
 import org.waggle.common.architecture.ConfigNode;
@@ -12,15 +11,9 @@ import org.waggle.common.architecture.RopeConfig;
 import org.waggle.common.architecture.RotaryEmbedding;
 
 /** OLMo 2 (arXiv:2501.00656), with transformers' defaults. */
-record Olmo2() implements Architecture {
-    @Override
-    public String modelType() {
-        return "olmo2";
-    }
-
-    @Override
-    public List<String> classes() {
-        return List.of("Olmo2ForCausalLM", "Olmo2ForSequenceClassification");
+final class Olmo2 extends Family {
+    Olmo2() {
+        super("olmo2", "Olmo2ForCausalLM", "Olmo2ForSequenceClassification");
     }
 
     @Override

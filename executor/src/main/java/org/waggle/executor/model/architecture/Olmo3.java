@@ -1,7 +1,6 @@
 package org.waggle.executor.model.architecture;
 
 import java.util.List;
-import org.waggle.common.architecture.Architecture;
 import org.waggle.common.architecture.ConfigNode;
 import org.waggle.common.architecture.Network;
 import org.waggle.common.architecture.RopeConfig;
@@ -12,17 +11,11 @@ import org.waggle.common.architecture.SlidingWindows;
  * OLMo 3, with transformers' defaults: {@link Olmo2} with a sliding window in three of four layers. Only the other
  * layers scale their RoPE.
  */
-record Olmo3() implements Architecture {
+final class Olmo3 extends Family {
     private static final double THETA = 500_000;
 
-    @Override
-    public String modelType() {
-        return "olmo3";
-    }
-
-    @Override
-    public List<String> classes() {
-        return List.of("Olmo3ForCausalLM", "Olmo3ForSequenceClassification");
+    Olmo3() {
+        super("olmo3", "Olmo3ForCausalLM", "Olmo3ForSequenceClassification");
     }
 
     @Override

@@ -2,7 +2,6 @@ package org.waggle.executor.model.architecture;
 
 import java.util.List;
 import java.util.function.Consumer;
-import org.waggle.common.architecture.Architecture;
 import org.waggle.common.architecture.Attention;
 import org.waggle.common.architecture.Block;
 import org.waggle.common.architecture.ConfigNode;
@@ -16,15 +15,9 @@ import org.waggle.common.architecture.Script;
  * Qwen3.5's dense text model: {@link GatedDeltaNet} layers, interleaved with attention layers that gate their output
  * and rotate part of each head. On text, the three axes of its multimodal RoPE coincide, which leaves ordinary RoPE.
  */
-record Qwen35() implements Architecture {
-    @Override
-    public String modelType() {
-        return "qwen3_5_text";
-    }
-
-    @Override
-    public List<String> classes() {
-        return List.of("Qwen3_5ForCausalLM", "Qwen3_5TextForSequenceClassification");
+final class Qwen35 extends Family {
+    Qwen35() {
+        super("qwen3_5_text", "Qwen3_5ForCausalLM", "Qwen3_5TextForSequenceClassification");
     }
 
     @Override

@@ -1,9 +1,7 @@
 package org.waggle.executor.model.architecture;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.List;
 import java.util.Map;
-import org.waggle.common.architecture.Architecture;
 import org.waggle.common.architecture.Block;
 import org.waggle.common.architecture.ConfigNode;
 import org.waggle.common.architecture.Head;
@@ -14,19 +12,13 @@ import org.waggle.common.architecture.Script;
  * The text model of Qwen3.5's mixture of experts: {@link Qwen35} with routed {@link Experts} and one shared expert in
  * each layer. Training adds no load-balancing loss.
  */
-record Qwen35Moe() implements Architecture {
+final class Qwen35Moe extends Family {
     /** Transformers' defaults where they differ from those of the dense model. */
     private static final Map<String, Integer> DEFAULTS =
             Map.of("hidden_size", 2048, "num_hidden_layers", 40, "num_key_value_heads", 2);
 
-    @Override
-    public String modelType() {
-        return "qwen3_5_moe_text";
-    }
-
-    @Override
-    public List<String> classes() {
-        return List.of("Qwen3_5MoeForCausalLM");
+    Qwen35Moe() {
+        super("qwen3_5_moe_text", "Qwen3_5MoeForCausalLM");
     }
 
     @Override

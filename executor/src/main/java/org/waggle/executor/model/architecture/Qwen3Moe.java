@@ -1,7 +1,5 @@
 package org.waggle.executor.model.architecture;
 
-import java.util.List;
-import org.waggle.common.architecture.Architecture;
 import org.waggle.common.architecture.Attention;
 import org.waggle.common.architecture.Block;
 import org.waggle.common.architecture.ConfigNode;
@@ -12,17 +10,11 @@ import org.waggle.common.architecture.RotaryEmbedding;
 import org.waggle.common.architecture.SlidingWindows;
 
 /** Qwen3's mixture of experts (arXiv:2505.09388), with transformers' defaults. Training adds no load-balancing loss. */
-record Qwen3Moe() implements Architecture {
+final class Qwen3Moe extends Family {
     private static final int DEFAULT_EXPERTS = 128;
 
-    @Override
-    public String modelType() {
-        return "qwen3_moe";
-    }
-
-    @Override
-    public List<String> classes() {
-        return List.of("Qwen3MoeForCausalLM", "Qwen3MoeForSequenceClassification");
+    Qwen3Moe() {
+        super("qwen3_moe", "Qwen3MoeForCausalLM", "Qwen3MoeForSequenceClassification");
     }
 
     @Override

@@ -1,7 +1,5 @@
 package org.waggle.executor.model.architecture;
 
-import java.util.List;
-import org.waggle.common.architecture.Architecture;
 import org.waggle.common.architecture.ConfigNode;
 import org.waggle.common.architecture.ImageInput;
 import org.waggle.common.architecture.Multimodal;
@@ -10,23 +8,14 @@ import org.waggle.common.architecture.Network;
 /**
  * A multimodal family whose decoder can read images. Their rows come from a plugin's tower, which text does not need.
  */
-abstract class VisionFamily implements Architecture {
+abstract class VisionFamily extends Family {
     static final String TEXT_CONFIG = "text_config";
 
     private final Multimodal decoder;
 
     VisionFamily(Multimodal decoder) {
+        super(decoder.modelType(), decoder.classes().toArray(String[]::new));
         this.decoder = decoder;
-    }
-
-    @Override
-    public String modelType() {
-        return decoder.modelType();
-    }
-
-    @Override
-    public List<String> classes() {
-        return decoder.classes();
     }
 
     @Override
