@@ -14,7 +14,6 @@ import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.warning.Warning;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.TextShape;
-import org.waggle.executor.engine.WeightSource;
 import org.waggle.executor.engine.config.ClassifierConfig;
 import org.waggle.executor.model.architecture.PlainLlama;
 import org.waggle.executor.model.lora.LoraCheck;
@@ -27,9 +26,7 @@ import org.waggle.executor.model.policy.OpenPolicy;
 import org.waggle.executor.model.policy.RandomAdapter;
 import org.waggle.executor.model.policy.RandomWeights;
 import org.waggle.executor.model.policy.ValueHead;
-import org.waggle.executor.model.policy.WeightPieces;
 import org.waggle.executor.model.storage.BaseFingerprint;
-import org.waggle.executor.model.storage.FrozenWeights;
 import org.waggle.executor.model.storage.StoredWeights;
 import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.text.tokenizer.CharacterTokenizer;
@@ -58,14 +55,12 @@ public record Model(ModelSpec spec, InitialWeights weights, InitialWeights base,
     /** Loads the model and its weights in this process. */
     public OpenPolicy open(ComputeSettings settings) {
         BaseFingerprint.requireUnchanged(spec, base);
-        OpenPolicy opened =
-                OpenPolicy.frozen(spec, settings, new FrozenWeights(base)).with(new ImageTower(spec, base, settings));
+        OpenPolicy opened = OpenPolicy.frozen(spec, settings, base).with(new ImageTower(spec, base, settings));
         if (!(spec.adapter() instanceof Lora lora)) {
             return opened;
         }
         try (opened) {
-            WeightSource adapter = new WeightPieces(weights, spec.parameters(), Precision.FLOAT32);
-            return opened.adapted(spec, lora, adapter);
+            return opened.adapted(spec, lora, weights.values(0, spec.parameters(), Precision.FLOAT32));
         }
     }
 

@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
@@ -93,9 +92,7 @@ public final class QuantizedModels {
                 "quantization %s has no effect: %s is stored in %s (remove the setting, or use the unquantized model)"
                         .formatted(
                                 wanted.key(), model.spec().name(), model.spec().quantization()));
-        List<Warning> hints =
-                Stream.concat(model.hints().stream(), Stream.of(ignored)).toList();
-        return new Model(model.spec(), model.weights(), model.base(), hints);
+        return model.withHints(List.of(ignored));
     }
 
     private static Quantization packedFormat(InitialWeights base) {

@@ -20,7 +20,6 @@ import org.waggle.executor.model.policy.OpenPolicy;
 import org.waggle.executor.model.policy.PolicyCache;
 import org.waggle.executor.model.policy.PolicyKey;
 import org.waggle.executor.model.storage.BaseFingerprint;
-import org.waggle.executor.model.storage.FrozenWeights;
 
 /**
  * Loads a policy inside a task from all-gathered shards, once per JVM and version. Further GPUs copy it from the first.
@@ -104,8 +103,7 @@ public record PolicyGather(
                         new PolicyKey(run, "base", first, 0, false, TaskGpus.ofLane()),
                         () -> {
                             BaseFingerprint.requireUnchanged(spec, weights);
-                            return OpenPolicy.frozen(spec, settings(), new FrozenWeights(weights))
-                                    .with(tower(node));
+                            return OpenPolicy.frozen(spec, settings(), weights).with(tower(node));
                         },
                         work);
     }

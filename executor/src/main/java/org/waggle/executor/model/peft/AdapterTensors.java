@@ -11,7 +11,6 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.apache.hadoop.fs.Path;
 import org.waggle.common.architecture.Weight.Role;
 import org.waggle.common.warning.Warning;
 import org.waggle.common.warning.WarningKind;
@@ -19,7 +18,6 @@ import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.engine.AdapterLayout;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.model.policy.InitialWeights;
-import org.waggle.executor.model.storage.SnapshotPaths;
 import org.waggle.executor.model.storage.StoredTensors;
 import org.waggle.executor.model.storage.StoredWeights;
 
@@ -179,8 +177,7 @@ public record AdapterTensors(StoredTensors file, Set<String> parameters, Adapter
         public float[] read(long from, int length) {
             float[] values = new float[length];
             Map<Parameter, float[]> tensors = new HashMap<>();
-            try (WeightFiles files =
-                    WeightFiles.open(stored.hadoop().open(), SnapshotPaths.localized(new Path(stored.file())))) {
+            try (WeightFiles files = stored.open()) {
                 for (Slice slice : slices) {
                     long offset = slice.target().offset();
                     long begin = Math.max(from, offset);

@@ -5,14 +5,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import org.waggle.common.data.Precision;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.weights.FileRegion;
 import org.waggle.executor.engine.FourBitMatrix;
+import org.waggle.executor.engine.FrozenSource;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.engine.WeightSource;
 
 /** The source of a model's initial weights, which executors read shard by shard. */
 @FunctionalInterface
-public interface InitialWeights extends Serializable {
+public interface InitialWeights extends FrozenSource, Serializable {
     /**
      * Reads a range of the model's flat weight vector.
      *
@@ -24,16 +27,23 @@ public interface InitialWeights extends Serializable {
     /**
      * Returns a parameter in 4 bits if {@link ModelSpec#isQuantized}; {@link #read} then gives its dequantized values.
      */
+    @Override
     default Optional<FourBitMatrix> quantized(Parameter parameter) {
         return Optional.empty();
     }
 
     /** Returns a key that identifies these weights. Two sources have equal keys only if they hold the same weights. */
+    @Override
     default Object identity() {
         return this;
     }
 
-    /** Returns the parameters that can be memory-mapped, by their offsets in the flat vector. */
+    @Override
+    default WeightSource values(long from, long size, Precision precision) {
+        return new WeightPieces((first, length) -> read(from + first, length), size, precision);
+    }
+
+    @Override
     default Map<Long, FileRegion> regions() {
         return Map.of();
     }

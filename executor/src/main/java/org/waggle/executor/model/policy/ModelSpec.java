@@ -146,9 +146,7 @@ public record ModelSpec(
         long trainable = models.stream().mapToLong(ModelSpec::parameters).sum();
         List<String> bases = models.stream()
                 .filter(model -> model.adapter() instanceof Lora)
-                .map(model -> model.shape().layout().parameters().stream()
-                        .mapToLong(Parameter::size)
-                        .sum())
+                .map(model -> model.shape().layout().size())
                 .distinct()
                 .map(size -> "a base of %,d".formatted(size))
                 .toList();

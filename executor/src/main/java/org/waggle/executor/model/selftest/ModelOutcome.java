@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.waggle.common.data.Precision;
 import org.waggle.executor.engine.runtime.CudaErrors;
@@ -82,9 +83,7 @@ public record ModelOutcome(String model, Map<String, Double> errors, Map<String,
 
     private static <V> Map<String, V> labeled(Map<Stage, V> values) {
         Map<String, V> labeled = new LinkedHashMap<>();
-        values.entrySet().stream()
-                .sorted(Map.Entry.comparingByKey())
-                .forEach(value -> labeled.put(value.getKey().label(), value.getValue()));
+        new TreeMap<>(values).forEach((stage, value) -> labeled.put(stage.label(), value));
         return labeled;
     }
 }

@@ -21,7 +21,6 @@ import org.waggle.executor.model.policy.DummyModel;
 import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.policy.OpenPolicy;
 import org.waggle.executor.model.policy.QuantizedLayers;
-import org.waggle.executor.model.storage.FrozenWeights;
 
 /**
  * A small model with fixed random weights.
@@ -120,7 +119,7 @@ record TinyModel(String name, ModelSpec spec, Activations activations, Offload o
     /** Loads the weights as a run does. The caller closes the result. */
     OpenPolicy open(ComputeSettings settings) {
         return spec.adapter() instanceof Lora
-                ? adapted(OpenPolicy.frozen(spec, settings, new FrozenWeights(base())))
+                ? adapted(OpenPolicy.frozen(spec, settings, base()))
                 : openPlain(settings);
     }
 

@@ -14,7 +14,6 @@ import org.waggle.executor.model.QuantizedModels;
 import org.waggle.executor.model.policy.InitialWeights;
 import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.policy.OpenPolicy;
-import org.waggle.executor.model.storage.FrozenWeights;
 
 /**
  * Tests whether a server's base model is quantized, by scoring one sequence without an adapter. Quantization can move a
@@ -56,7 +55,7 @@ public record QuantizationProbe(VersionProbe quantized, VersionProbe original) i
                 Precision.FLOAT32,
                 Offload.BASE,
                 true);
-        try (OpenPolicy open = OpenPolicy.frozen(original.spec(), streamed, new FrozenWeights(original.base()))) {
+        try (OpenPolicy open = OpenPolicy.frozen(original.spec(), streamed, original.base())) {
             return Optional.of(VersionProbe.of(open.policy(), prompt));
         }
     }

@@ -63,7 +63,6 @@ import org.waggle.executor.model.architecture.LlamaVariant;
 import org.waggle.executor.model.architecture.OptionalParameter;
 import org.waggle.executor.model.lora.LoraTargets;
 import org.waggle.executor.model.policy.QuantizedLayers;
-import org.waggle.executor.model.storage.FrozenWeights;
 import org.waggle.executor.model.storage.StoredWeights;
 import org.waggle.executor.text.tokenizer.Tokenizer;
 
@@ -281,8 +280,7 @@ class FrozenBaseTest {
                 .map(Parameter::name)
                 .filter(quantized)
                 .collect(Collectors.toSet());
-        return new FrozenWeights(
-                new StoredWeights(HADOOP, file.toString(), parameters, new QuantizedLayers(Quantization.NF4, names)));
+        return new StoredWeights(HADOOP, file.toString(), parameters, new QuantizedLayers(Quantization.NF4, names));
     }
 
     private static ComputeSettings settings(Precision precision, Offload offload) {
