@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.waggle.common.data.Completion;
@@ -192,7 +193,7 @@ public record ChannelWorker(
         }
 
         Scores scores(Group group) {
-            Guarded.Invocation<Reward, Scores> invocation = it -> checked(reward, group, callReward(it, group));
+            Function<Reward, Scores> invocation = it -> checked(reward, group, callReward(it, group));
             return reward.component().hasTimeLimit()
                     ? reward.call(about(group), invocation)
                     : reward.callWithoutTimeout(about(group), invocation);

@@ -10,6 +10,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.waggle.common.failure.FailureKind;
@@ -34,13 +36,6 @@ public record Guarded<C extends Component>(String name, C component, int timeout
         this(name, component, timeoutSeconds, "engine.component-timeout-seconds");
     }
 
-    /** A call to a component. Validate the result inside it, so that errors from a malformed result are guarded too. */
-    @FunctionalInterface
-    public interface Invocation<C, R> {
-        /** Calls the component and validates the result. */
-        R of(C component);
-    }
-
     /**
      * Guards a component of a phase.
      *
@@ -61,21 +56,15 @@ public record Guarded<C extends Component>(String name, C component, int timeout
         return new Guarded<>(name, other, timeoutSeconds, limit);
     }
 
-    /** A call to a component for one of several inputs. Validate the result inside it. */
-    @FunctionalInterface
-    public interface ItemInvocation<C, A, R> {
-        /** Calls the component and validates the result. */
-        R of(C component, A thing);
-    }
-
     /**
      * Calls the component on a separate thread and returns the result.
      *
      * @param about describes the input in messages, such as {@code group s000012-n0-g00003}
+     * @param invocation validates the result too, so that errors from a malformed result are guarded as well
      * @throws RunException if the component throws, returns null, or times out
      */
-    public <R> R call(String about, Invocation<? super C, R> invocation) {
-        return callEach(List.of(about), it -> it, (it, thing) -> invocation.of(it))
+    public <R> R call(String about, Function<? super C, R> invocation) {
+        return callEach(List.of(about), it -> it, (it, thing) -> invocation.apply(it))
                 .get(0);
     }
 
@@ -86,26 +75,25 @@ public record Guarded<C extends Component>(String name, C component, int timeout
      * @param about describes an input in messages
      * @throws RunException if the component throws, returns null, or times out for any input
      */
-    public <A, R> List<R> callEach(
-            List<A> things, Function<A, String> about, ItemInvocation<? super C, A, R> invocation) {
-        Turn turn = new Turn();
+    public <A, R> List<R> callEach(List<A> things, Function<A, String> about, BiFunction<? super C, A, R> invocation) {
+        AtomicReference<Turn> turn = new AtomicReference<>(new Turn(0, System.nanoTime()));
         Future<List<R>> answers = Bystander.call(() -> IntStream.range(0, things.size())
                 .mapToObj(i -> {
-                    turn.begins(i);
+                    turn.set(new Turn(i, System.nanoTime()));
                     TimeLeft.begins(Duration.ofSeconds(timeoutSeconds));
                     A thing = things.get(i);
-                    return callWithoutTimeout(about.apply(thing), it -> invocation.of(it, thing));
+                    return callWithoutTimeout(about.apply(thing), it -> invocation.apply(it, thing));
                 })
                 .toList());
         try {
             return waited(answers, turn);
         } catch (TimeoutException e) {
-            String slow = about.apply(things.get(turn.index()));
+            String slow = about.apply(things.get(turn.get().index()));
             answers.cancel(true);
             throw RunException.input(
                     "Cannot continue: %s timed out after %d s (%s; %s)", name, timeoutSeconds, limit, slow);
         } catch (ExecutionException e) {
-            throw blamed(about.apply(things.get(turn.index())), e.getCause() == null ? e : e.getCause());
+            throw blamed(about.apply(things.get(turn.get().index())), e.getCause() == null ? e : e.getCause());
         } catch (InterruptedException e) {
             answers.cancel(true);
             throw RunException.interrupted(
@@ -114,14 +102,14 @@ public record Guarded<C extends Component>(String name, C component, int timeout
     }
 
     /** Waits for all results, unless a single call times out. */
-    private <R> R waited(Future<R> answers, Turn turn)
+    private <R> R waited(Future<R> answers, AtomicReference<Turn> turn)
             throws ExecutionException, InterruptedException, TimeoutException {
         while (true) {
-            Duration left = Duration.ofSeconds(timeoutSeconds).minus(turn.elapsed());
+            Duration left = Duration.ofSeconds(timeoutSeconds).minus(turn.get().elapsed());
             try {
                 return answers.get(left.toNanos(), TimeUnit.NANOSECONDS);
             } catch (TimeoutException e) {
-                if (turn.elapsed().toSeconds() >= timeoutSeconds) {
+                if (turn.get().elapsed().toSeconds() >= timeoutSeconds) {
                     throw e;
                 }
             }
@@ -132,9 +120,9 @@ public record Guarded<C extends Component>(String name, C component, int timeout
      * Like {@link #call}, but on this thread and without a timeout. Use it inside a call that covers many inputs, so
      * that a failure names one of them, or for work of unpredictable duration.
      */
-    public <R> R callWithoutTimeout(String about, Invocation<? super C, R> invocation) {
+    public <R> R callWithoutTimeout(String about, Function<? super C, R> invocation) {
         try {
-            return present(about, invocation.of(component));
+            return present(about, invocation.apply(component));
         } catch (RuntimeException | LinkageError | StackOverflowError e) {
             throw blamed(about, e);
         }
@@ -172,24 +160,10 @@ public record Guarded<C extends Component>(String name, C component, int timeout
     }
 
     /** The index and start time of the current call, written by the calling thread and read by the waiting one. */
-    private static final class Turn {
-        private volatile Call call = new Call(0, System.nanoTime());
-
-        private record Call(int index, long began) {}
-
-        /** Records the start of a call. */
-        void begins(int index) {
-            call = new Call(index, System.nanoTime());
-        }
-
-        /** Returns the zero-based index of the current call. */
-        int index() {
-            return call.index;
-        }
-
+    private record Turn(int index, long began) {
         /** Returns the current call's elapsed time. */
         Duration elapsed() {
-            return Duration.ofNanos(System.nanoTime() - call.began);
+            return Duration.ofNanos(System.nanoTime() - began);
         }
     }
 

@@ -155,20 +155,12 @@ public record PythonCode(byte[] archive) implements Serializable {
 
     /** Returns whether a function of this code may read a keyword; see {@link KeywordSearch}. */
     public boolean mayRead(String function, String keyword) {
-        try {
-            return whyNotStored().isPresent() || new KeywordSearch(manifest(), entries()).mayRead(function, keyword);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return whyNotStored().isPresent() || new KeywordSearch(manifest(), entries()).mayRead(function, keyword);
     }
 
     /** Returns why the archive lacks its function, which then only its script can call; empty if it has it. */
     public Optional<String> whyNotStored() {
-        try {
-            return Optional.ofNullable(manifest().get("unsent")).map(JsonNode::asText);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Optional.ofNullable(manifest().get("unsent")).map(JsonNode::asText);
     }
 
     /** Returns the SHA-256 of the sources and the pickle, in hexadecimal, wherever they were read from. */
@@ -186,7 +178,7 @@ public record PythonCode(byte[] archive) implements Serializable {
      * @param file the code's file as the recipe names it
      */
     public FileBundle files(String file) throws IOException {
-        JsonNode manifest = manifest();
+        JsonNode manifest = readManifest();
         Path workingFolder = UserEnvironment.current().file("").toPath();
         Path origin = workingFolder.resolve(file).normalize();
         Optional<Upload> upload = Upload.around(origin);
@@ -237,7 +229,15 @@ public record PythonCode(byte[] archive) implements Serializable {
         }
     }
 
-    private JsonNode manifest() throws IOException {
+    private JsonNode manifest() {
+        try {
+            return readManifest();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private JsonNode readManifest() throws IOException {
         return Json.parse(Objects.requireNonNull(entries().get(MANIFEST)));
     }
 
@@ -252,11 +252,7 @@ public record PythonCode(byte[] archive) implements Serializable {
      * machine.
      */
     Optional<String> driverPython() {
-        try {
-            return installed(manifest().path(EXECUTABLE).asText());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return installed(manifest().path(EXECUTABLE).asText());
     }
 
     /** Returns the interpreter of the Python package or command that started this JVM; empty if there is none. */

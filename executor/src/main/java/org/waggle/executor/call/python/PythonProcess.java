@@ -82,9 +82,7 @@ public final class PythonProcess {
         this.requests = process.outputWriter(UTF_8);
         this.replies = process.inputReader(UTF_8);
         writer.execute(() -> write(firstLines));
-        Thread reader = new Thread(this::read, "waggle-python-stdout");
-        reader.setDaemon(true);
-        reader.start();
+        Background.daemons("waggle-python-stdout").newThread(this::read).start();
     }
 
     /**

@@ -3,6 +3,7 @@ package org.waggle.executor.rollout.episode;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.waggle.common.data.Action;
 import org.waggle.common.data.Chat;
 import org.waggle.common.data.Outcome;
@@ -27,10 +28,10 @@ record GuardedEpisode(Guarded<Environment> environment, Episode episode, String 
     }
 
     /** Calls the environment, within its time limit. */
-    static <R> R call(Guarded<Environment> environment, String about, Guarded.Invocation<Environment, R> call) {
-        Guarded.Invocation<Environment, R> attributed = it -> {
+    static <R> R call(Guarded<Environment> environment, String about, Function<Environment, R> call) {
+        Function<Environment, R> attributed = it -> {
             try {
-                return call.of(it);
+                return call.apply(it);
             } catch (RunException e) {
                 throw e.withSuffix(" (%s; %s)".formatted(environment.name(), about));
             }

@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.failure.FailureKind;
@@ -21,7 +22,7 @@ class GuardedTest {
         return new Guarded<>("composer Sum of phase rl", new Component() {}, seconds);
     }
 
-    private static <R> R ask(Guarded.Invocation<Component, R> question) {
+    private static <R> R ask(Function<Component, R> question) {
         return GUARDED.call("group 3", question);
     }
 
