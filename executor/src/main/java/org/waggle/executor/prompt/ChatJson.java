@@ -4,10 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
 import org.waggle.common.data.Chat;
 import org.waggle.common.data.Problem;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.Json;
 import org.waggle.executor.text.tokenizer.ReservedExtra;
 import org.waggle.executor.text.tokenizer.UntrustedJson;
 
@@ -42,6 +44,14 @@ final class ChatJson {
 
     static ObjectNode message(String role, String content) {
         return JsonNodeFactory.instance.objectNode().put("role", role).put("content", content);
+    }
+
+    /** Returns a chat's messages of one role; not copies. */
+    static List<ObjectNode> messages(ObjectNode chat, String role) {
+        return Json.elements(chat.path(Chats.MESSAGES))
+                .filter(message -> message.path(Chats.ROLE).asText().equals(role))
+                .map(ObjectNode.class::cast)
+                .toList();
     }
 
     static ObjectNode parsed(Chat chat) {

@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.util.function.Function;
 import org.waggle.common.episode.Chats;
-import org.waggle.common.failure.RunException;
 import org.waggle.executor.prompt.image.ImageMessages;
 
 /** Message content as a list of typed parts, which the chat templates of multimodal models take. */
@@ -50,10 +49,7 @@ final class ContentParts {
     }
 
     private static boolean prints(Function<ArrayNode, String> template, ArrayNode messages) {
-        try {
-            return template.apply(messages).contains(PROBE);
-        } catch (RunException e) {
-            return false;
-        }
+        return TemplateProbe.unlessRefused(() -> template.apply(messages).contains(PROBE))
+                .orElse(false);
     }
 }

@@ -13,7 +13,6 @@ import org.waggle.common.data.Observation;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.ToolCall;
 import org.waggle.common.episode.Chats;
-import org.waggle.common.failure.RunException;
 import org.waggle.executor.prompt.ToolDialect.Source;
 import org.waggle.executor.text.toolcall.BareJson;
 import org.waggle.executor.text.toolcall.CallSyntax;
@@ -148,10 +147,6 @@ record DialectProbe(Function<ObjectNode, String> template) {
     }
 
     private Optional<String> text(ObjectNode chat) {
-        try {
-            return Optional.of(template.apply(chat.put("add_generation_prompt", true)));
-        } catch (RunException e) {
-            return Optional.empty();
-        }
+        return TemplateProbe.unlessRefused(() -> template.apply(chat.put("add_generation_prompt", true)));
     }
 }

@@ -7,15 +7,11 @@ import java.util.function.Function;
 import org.waggle.common.data.Action;
 import org.waggle.common.data.Reasoning;
 import org.waggle.common.episode.Chats;
-import org.waggle.common.storage.Json;
 import org.waggle.executor.text.tokenizer.Harmony;
 import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /** Prepares conversations for the template of a model with {@link Harmony}'s format, and leaves others unchanged. */
 final class HarmonyChat {
-    private static final String THINKING = "thinking";
-    private static final List<String> REASONING_KEYS = List.of("reasoning_content", THINKING, "reasoning");
-
     private HarmonyChat() {}
 
     /**
@@ -24,7 +20,9 @@ final class HarmonyChat {
      */
     static ObjectNode withAnalysis(ObjectNode chat, Tokenizer tokenizer) {
         if (tokenizer.harmony().isPresent()) {
-            turns(chat).stream().filter(HarmonyChat::beginsWithBlock).forEach(HarmonyChat::moveBlock);
+            ChatJson.messages(chat, "assistant").stream()
+                    .filter(HarmonyChat::beginsWithBlock)
+                    .forEach(HarmonyChat::moveBlock);
         }
         return chat;
     }
@@ -39,23 +37,16 @@ final class HarmonyChat {
             return chat;
         }
         ObjectNode shorter = chat.deepCopy();
-        List<ObjectNode> turns = turns(shorter);
+        List<ObjectNode> turns = ChatJson.messages(shorter, "assistant");
         boolean isAnswered = false;
         for (int i = turns.size() - 1; i >= 0; i--) {
             if (!hasCalls(turns.get(i))) {
                 isAnswered = true;
             } else if (isAnswered) {
-                turns.get(i).put(Chats.CONTENT, "").remove(REASONING_KEYS);
+                turns.get(i).put(Chats.CONTENT, "").remove(Messages.REASONING_KEYS);
             }
         }
         return template.apply(shorter).equals(template.apply(chat)) ? shorter : chat;
-    }
-
-    private static List<ObjectNode> turns(ObjectNode chat) {
-        return Json.elements(chat.path(Chats.MESSAGES))
-                .filter(message -> message.path(Chats.ROLE).asText().equals("assistant"))
-                .map(ObjectNode.class::cast)
-                .toList();
     }
 
     private static boolean hasCalls(JsonNode message) {
@@ -66,7 +57,7 @@ final class HarmonyChat {
         String content = message.path(Chats.CONTENT).asText("");
         return content.stripLeading().startsWith("<think>")
                 && content.contains(Action.END_OF_REASONING)
-                && REASONING_KEYS.stream().noneMatch(message::hasNonNull);
+                && Messages.REASONING_KEYS.stream().noneMatch(message::hasNonNull);
     }
 
     private static void moveBlock(ObjectNode message) {
@@ -76,7 +67,7 @@ final class HarmonyChat {
         String analysis = hasCalls(message) ? (parts.reasoning() + "\n" + parts.content()).strip() : parts.reasoning();
         message.put(Chats.CONTENT, hasCalls(message) ? "" : parts.content());
         if (!analysis.isEmpty()) {
-            message.put(THINKING, analysis);
+            message.put(Messages.THINKING, analysis);
         }
     }
 }

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import org.waggle.common.episode.Chats;
-import org.waggle.common.failure.RunException;
 import org.waggle.executor.prompt.Turns.Turn;
 
 /**
@@ -28,7 +27,7 @@ record InlineResults(Function<ObjectNode, String> template, ObjectNode chat, int
      */
     Optional<List<Turn>> spans(String whole, String prompt) {
         String mark = String.valueOf(Turns.unused(whole));
-        ObjectNode text = chat.objectNode().put(Chats.ROLE, "assistant").put(Chats.CONTENT, mark);
+        ObjectNode text = ChatJson.message("assistant", mark);
         if (own().path(OpenAiToolCalls.CALLS).isEmpty() || afterResults() == message + 1 || !hasResultsInside(text)) {
             return Optional.empty();
         }
@@ -50,12 +49,9 @@ record InlineResults(Function<ObjectNode, String> template, ObjectNode chat, int
 
     /** Whether the template writes the results, but no longer once a text takes the place of the calls. */
     private boolean hasResultsInside(ObjectNode text) {
-        try {
-            return !writesResults(text) && writesResults(own());
-        } catch (RunException e) {
-            // A template that refuses results without a call writes them as messages of their own.
-            return false;
-        }
+        // A template that refuses results without a call writes them as messages of their own.
+        return TemplateProbe.unlessRefused(() -> !writesResults(text) && writesResults(own()))
+                .orElse(false);
     }
 
     private boolean writesResults(ObjectNode before) {

@@ -15,11 +15,11 @@ import org.waggle.common.storage.Json;
  */
 final class Messages {
     private static final String WEIGHT = "weight";
-    private static final String THINKING = "thinking";
+    static final String THINKING = "thinking";
     private static final String REASONING = "reasoning_content";
 
     /** Keys that may hold a message's reasoning; the first non-null one is used. */
-    private static final List<String> NAMES = List.of(REASONING, THINKING, "reasoning");
+    static final List<String> REASONING_KEYS = List.of(REASONING, THINKING, "reasoning");
 
     private Messages() {}
 
@@ -85,8 +85,10 @@ final class Messages {
      * take the length of.
      */
     private static ObjectNode rendered(ObjectNode message) {
-        Optional<JsonNode> reasoning =
-                NAMES.stream().filter(message::hasNonNull).map(message::get).findFirst();
+        Optional<JsonNode> reasoning = REASONING_KEYS.stream()
+                .filter(message::hasNonNull)
+                .map(message::get)
+                .findFirst();
         ObjectNode rendered = JsonNodeFactory.instance.objectNode();
         reasoning.ifPresent(value -> rendered.set(THINKING, value));
         message.properties().forEach(field -> {

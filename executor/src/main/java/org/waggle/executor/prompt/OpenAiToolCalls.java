@@ -77,11 +77,8 @@ final class OpenAiToolCalls {
     private static boolean takesObjects(ObjectNode chat, Function<ObjectNode, String> render) {
         ObjectNode probe = chat.deepCopy();
         functions(probe).forEach(function -> function.putObject(ARGUMENTS).put("waggle_probe", "x"));
-        try {
-            return !render.apply(probe).contains("{'waggle_probe'");
-        } catch (RunException e) {
-            return false;
-        }
+        return TemplateProbe.unlessRefused(() -> !render.apply(probe).contains("{'waggle_probe'"))
+                .orElse(false);
     }
 
     /** Parses arguments that are the text of a JSON object; returns any others unchanged. */

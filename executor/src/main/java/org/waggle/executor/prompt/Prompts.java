@@ -282,9 +282,7 @@ public final class Prompts {
     }
 
     private List<Passage> plain(Problem problem, String text) {
-        String prompt = text(problem);
-        int[] completion =
-                Continuation.encode(tokenizer, prompt + text, prompt.length(), prompt.length() + text.length());
+        int[] completion = new ForcedText(this).opening(problem, text);
         return List.of(new Passage(tokens(problem), false), new Passage(ended(completion), true));
     }
 

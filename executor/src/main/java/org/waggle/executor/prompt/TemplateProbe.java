@@ -7,8 +7,10 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.RunException;
@@ -33,6 +35,15 @@ final class TemplateProbe {
         chat = original.deepCopy();
         messages = Messages.rendered(chat.path(Chats.MESSAGES));
         chat.set(Chats.MESSAGES, messages);
+    }
+
+    /** Returns the result of a trial rendering; empty if the template refuses the conversation. */
+    static <T> Optional<T> unlessRefused(Supplier<T> trial) {
+        try {
+            return Optional.of(trial.get());
+        } catch (RunException e) {
+            return Optional.empty();
+        }
     }
 
     /** Throws a {@link RunException} if the template omits a tool call or result. The calls must be valid. */

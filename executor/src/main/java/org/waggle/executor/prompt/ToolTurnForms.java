@@ -7,8 +7,6 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.waggle.common.episode.Chats;
-import org.waggle.common.failure.RunException;
-import org.waggle.common.storage.Json;
 
 /**
  * Converts tool turns that a dataset wrote for one model family, in place. A template that understands such a turn gets
@@ -31,13 +29,13 @@ final class ToolTurnForms {
      */
     static ObjectNode standardize(ObjectNode chat, Function<ObjectNode, String> render) {
         for (String role : RESULT_ROLES) {
-            List<ObjectNode> results = messages(chat, role);
+            List<ObjectNode> results = ChatJson.messages(chat, role);
             if (!results.isEmpty() && !reads(chat, role, Chats.CONTENT, render)) {
                 results.forEach(result -> result.put(Chats.ROLE, "tool"));
             }
         }
         JsonNode messages = chat.path(Chats.MESSAGES);
-        if (messages(chat, "assistant").stream().anyMatch(ToolTurnForms::hasName)
+        if (ChatJson.messages(chat, "assistant").stream().anyMatch(ToolTurnForms::hasName)
                 && !reads(chat, "assistant", METADATA, render)) {
             for (int i = 0; i < messages.size(); i++) {
                 if (messages.get(i) instanceof ObjectNode message && isCall(message, messages.path(i + 1))) {
@@ -71,23 +69,21 @@ final class ToolTurnForms {
     /** Whether a key of a role's messages affects the rendered text. It does not if the template refuses the chat. */
     private static boolean reads(ObjectNode chat, String role, String key, Function<ObjectNode, String> render) {
         ObjectNode changed = chat.deepCopy();
-        messages(changed, role).forEach(message -> message.put(key, "waggleprobe"));
-        try {
-            return !render.apply(changed).equals(render.apply(chat));
-        } catch (RunException e) {
-            return false;
-        }
+        ChatJson.messages(changed, role).forEach(message -> message.put(key, "waggleprobe"));
+        return TemplateProbe.unlessRefused(() -> !render.apply(changed).equals(render.apply(chat)))
+                .orElse(false);
     }
 
     /** Removes the tags around Hermes' tool results if the template writes them itself. */
     static ObjectNode untagResults(ObjectNode chat, Function<ObjectNode, String> render) {
-        if (messages(chat, "tool").stream().noneMatch(result -> tags(result).matches())) {
+        if (ChatJson.messages(chat, "tool").stream()
+                .noneMatch(result -> tags(result).matches())) {
             return chat;
         }
         ObjectNode probe = chat.deepCopy();
-        messages(probe, "tool").forEach(result -> result.put(Chats.CONTENT, "waggleprobe"));
+        ChatJson.messages(probe, "tool").forEach(result -> result.put(Chats.CONTENT, "waggleprobe"));
         if (render.apply(probe).replace("\n", "").contains(TAG + "waggleprobe")) {
-            for (ObjectNode result : messages(chat, "tool")) {
+            for (ObjectNode result : ChatJson.messages(chat, "tool")) {
                 Matcher tagged = tags(result);
                 if (tagged.matches()) {
                     result.put(Chats.CONTENT, tagged.group(1));
@@ -99,12 +95,5 @@ final class ToolTurnForms {
 
     private static Matcher tags(JsonNode result) {
         return TAGGED.matcher(result.path(Chats.CONTENT).asText());
-    }
-
-    private static List<ObjectNode> messages(ObjectNode chat, String role) {
-        return Json.elements(chat.path(Chats.MESSAGES))
-                .filter(message -> message.path(Chats.ROLE).asText().equals(role))
-                .map(ObjectNode.class::cast)
-                .toList();
     }
 }

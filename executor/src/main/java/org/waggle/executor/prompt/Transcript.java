@@ -88,7 +88,7 @@ public final class Transcript {
     }
 
     private static String toolCall(JsonNode call) {
-        JsonNode function = call.hasNonNull("function") ? call.get("function") : call;
+        JsonNode function = Chats.function(call);
         return "[Tool call%s: %s %s]"
                 .formatted(
                         inParentheses(call.path("id").asText("")),

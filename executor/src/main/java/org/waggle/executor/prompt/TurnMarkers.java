@@ -8,7 +8,6 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.waggle.common.episode.Chats;
-import org.waggle.common.failure.RunException;
 
 /**
  * What a chat template writes around messages, found by rendering short conversations.
@@ -78,12 +77,9 @@ record TurnMarkers(
     private static String rendered(Function<ObjectNode, String> template, String... roles) {
         ObjectNode chat = JsonNodeFactory.instance.objectNode();
         for (String role : roles) {
-            chat.withArray(Chats.MESSAGES).addObject().put("role", role).put("content", PROBE);
+            chat.withArray(Chats.MESSAGES).add(ChatJson.message(role, PROBE));
         }
-        try {
-            return template.apply(chat.put("add_generation_prompt", roles[roles.length - 1].equals("user")));
-        } catch (RunException e) {
-            return "";
-        }
+        chat.put("add_generation_prompt", roles[roles.length - 1].equals("user"));
+        return TemplateProbe.unlessRefused(() -> template.apply(chat)).orElse("");
     }
 }

@@ -2,7 +2,6 @@ package org.waggle.executor.prompt;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -272,13 +271,7 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
     /** Returns a copy of the conversation with one message replaced by the given assistant text. */
     private ObjectNode with(int message, String text) {
         ObjectNode other = chat.deepCopy();
-        ((ArrayNode) other.path(Chats.MESSAGES))
-                .set(
-                        message,
-                        JsonNodeFactory.instance
-                                .objectNode()
-                                .put("role", "assistant")
-                                .put(CONTENT, text));
+        ((ArrayNode) other.path(Chats.MESSAGES)).set(message, ChatJson.message("assistant", text));
         return other;
     }
 
