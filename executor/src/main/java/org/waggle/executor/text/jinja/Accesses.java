@@ -9,25 +9,16 @@ import java.util.Map;
 final class Accesses {
     private Accesses() {}
 
-    record Attribute(Expression of, String name) implements Expression {
-        @Override
-        public Object evaluate(Scope scope) {
-            return Attributes.named(scope.value(of), name);
-        }
+    static Expression attribute(Expression of, String name) {
+        return scope -> Attributes.named(scope.value(of), name);
     }
 
-    record Item(Expression of, Expression key) implements Expression {
-        @Override
-        public Object evaluate(Scope scope) {
-            return Attributes.at(scope.value(of), scope.value(key));
-        }
+    static Expression item(Expression of, Expression key) {
+        return scope -> Attributes.at(scope.value(of), scope.value(key));
     }
 
-    record Slice(Expression of, Expression from, Expression to, Expression step) implements Expression {
-        @Override
-        public Object evaluate(Scope scope) {
-            return Sequences.slice(scope.value(of), scope.value(from), scope.value(to), scope.value(step));
-        }
+    static Expression slice(Expression of, Expression from, Expression to, Expression step) {
+        return scope -> Sequences.slice(scope.value(of), scope.value(from), scope.value(to), scope.value(step));
     }
 
     record Call(Expression function, Passed passed) implements Expression {
@@ -51,18 +42,12 @@ final class Accesses {
         }
     }
 
-    record Filtered(Expression operand, String filter, Passed passed) implements Expression {
-        @Override
-        public Object evaluate(Scope scope) {
-            return Filters.ALL.of(filter).apply(scope.value(operand), passed.in(scope));
-        }
+    static Expression filtered(Expression operand, String filter, Passed passed) {
+        return scope -> Filters.ALL.of(filter).apply(scope.value(operand), passed.in(scope));
     }
 
-    record Tested(Expression operand, String test, Passed passed) implements Expression {
-        @Override
-        public Object evaluate(Scope scope) {
-            return Tests.ALL.of(test).holds(scope.value(operand), passed.in(scope));
-        }
+    static Expression tested(Expression operand, String test, Passed passed) {
+        return scope -> Tests.ALL.of(test).holds(scope.value(operand), passed.in(scope));
     }
 
     /** Argument unpacking: {@code *items} in a call. */

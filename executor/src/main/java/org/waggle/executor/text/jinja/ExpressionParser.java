@@ -12,8 +12,8 @@ import org.waggle.executor.text.jinja.Token.Kind;
 /** A recursive-descent parser for Jinja expressions, from the lowest operator precedence to the highest. */
 final class ExpressionParser {
     private static final Set<String> COMPARISONS = Set.of("==", "!=", "<", "<=", ">", ">=");
-    private static final Expression NONE = new Literals.Constant(NoneValue.NONE);
-    private static final Expression MISSING = new Literals.Constant(new Undefined("an if without else has no value"));
+    private static final Expression NONE = Literals.constant(NoneValue.NONE);
+    private static final Expression MISSING = Literals.constant(new Undefined("an if without else has no value"));
 
     private final TokenStream tokens;
     private final PrimaryParser primary;
@@ -30,7 +30,7 @@ final class ExpressionParser {
         while (tokens.skipName("if")) {
             Expression condition = or();
             Expression otherwise = tokens.skipName("else") ? expression() : MISSING;
-            value = new Operations.Conditional(condition, value, otherwise);
+            value = Operations.conditional(condition, value, otherwise);
         }
         tokens.leave();
         return value;
@@ -46,7 +46,7 @@ final class ExpressionParser {
         while (tokens.skipOperator(",") && !endsTuple()) {
             items.add(item.get());
         }
-        return new Literals.TupleOf(items);
+        return Literals.tuple(items);
     }
 
     private boolean endsTuple() {
@@ -56,7 +56,7 @@ final class ExpressionParser {
     Expression or() {
         Expression left = and();
         while (tokens.skipName("or")) {
-            left = new Operations.Logical(false, left, and());
+            left = Operations.logical(false, left, and());
         }
         return left;
     }
@@ -64,7 +64,7 @@ final class ExpressionParser {
     private Expression and() {
         Expression left = not();
         while (tokens.skipName("and")) {
-            left = new Operations.Logical(true, left, not());
+            left = Operations.logical(true, left, not());
         }
         return left;
     }
@@ -74,7 +74,7 @@ final class ExpressionParser {
             return comparison();
         }
         tokens.enter();
-        Expression negated = new Operations.Not(not());
+        Expression negated = Operations.not(not());
         tokens.leave();
         return negated;
     }
@@ -90,7 +90,7 @@ final class ExpressionParser {
             operators.add(operator);
             operands.add(sum());
         }
-        return operators.isEmpty() ? operands.get(0) : new Operations.Comparison(operators, operands);
+        return operators.isEmpty() ? operands.get(0) : Operations.comparison(operators, operands);
     }
 
     private boolean isComparison() {
@@ -109,7 +109,7 @@ final class ExpressionParser {
         while (tokens.skipOperator("~")) {
             parts.add(product());
         }
-        return parts.size() == 1 ? parts.get(0) : new Operations.Concatenation(parts);
+        return parts.size() == 1 ? parts.get(0) : Operations.concatenation(parts);
     }
 
     private Expression product() {
@@ -119,7 +119,7 @@ final class ExpressionParser {
     private Expression binary(Set<String> operators, Supplier<Expression> operand) {
         Expression left = operand.get();
         while (tokens.is(Kind.OPERATOR) && operators.contains(tokens.current().text())) {
-            left = new Operations.Binary(tokens.next().text(), left, operand.get());
+            left = Operations.binary(tokens.next().text(), left, operand.get());
         }
         return left;
     }
@@ -134,7 +134,7 @@ final class ExpressionParser {
             tokens.enter();
             Expression operand = signed();
             tokens.leave();
-            return negative ? new Operations.Negative(operand) : operand;
+            return negative ? Operations.negative(operand) : operand;
         }
         return reached(primary.primary());
     }
@@ -157,21 +157,21 @@ final class ExpressionParser {
 
     private Expression attribute(Expression of) {
         if (tokens.is(Kind.INTEGER)) {
-            return new Accesses.Item(of, primary.primary());
+            return Accesses.item(of, primary.primary());
         }
-        return new Accesses.Attribute(of, tokens.expect(Kind.NAME, "a name").text());
+        return Accesses.attribute(of, tokens.expect(Kind.NAME, "a name").text());
     }
 
     private Expression item(Expression of) {
         Expression first = tokens.isOperator(":") ? NONE : expression();
         if (tokens.skipOperator("]")) {
-            return new Accesses.Item(of, first);
+            return Accesses.item(of, first);
         }
         tokens.expectOperator(":");
         Expression to = bound();
         Expression step = tokens.skipOperator(":") ? bound() : NONE;
         tokens.expectOperator("]");
-        return new Accesses.Slice(of, first, to, step);
+        return Accesses.slice(of, first, to, step);
     }
 
     private Expression bound() {
@@ -194,7 +194,7 @@ final class ExpressionParser {
 
     /** Parses a filter whose {@code |} has already been consumed. */
     Expression filter(Expression operand) {
-        return new Accesses.Filtered(operand, filterName(), tokens.isOperator("(") ? passed() : Passed.NOTHING);
+        return Accesses.filtered(operand, filterName(), tokens.isOperator("(") ? passed() : Passed.NOTHING);
     }
 
     private String filterName() {
@@ -211,8 +211,8 @@ final class ExpressionParser {
         if (!Tests.ALL.has(name)) {
             throw tokens.failure("there is no test named '" + name + "'");
         }
-        Expression tested = new Accesses.Tested(operand, name, testArguments());
-        return negated ? new Operations.Not(tested) : tested;
+        Expression tested = Accesses.tested(operand, name, testArguments());
+        return negated ? Operations.not(tested) : tested;
     }
 
     /** Parses the arguments of a Jinja test: a parenthesized list, a single bare value, or nothing. */

@@ -9,45 +9,35 @@ import java.util.Map;
 final class Literals {
     private Literals() {}
 
-    record Constant(Object value) implements Expression {
-        @Override
-        public Object evaluate(Scope scope) {
-            return value;
-        }
+    static Expression constant(Object value) {
+        return scope -> value;
     }
 
-    record Name(String name) implements Expression {
-        @Override
-        public Object evaluate(Scope scope) {
-            return scope.named(name);
-        }
+    static Expression variable(String name) {
+        return scope -> scope.named(name);
     }
 
-    record ListOf(List<Expression> items) implements Expression {
-        @Override
-        public Object evaluate(Scope scope) {
+    static Expression list(List<Expression> items) {
+        return scope -> {
             List<Object> values = new ArrayList<>();
             items.forEach(item -> values.add(scope.value(item)));
             return scope.work().made(values);
-        }
+        };
     }
 
-    record TupleOf(List<Expression> items) implements Expression {
-        @Override
-        public Object evaluate(Scope scope) {
-            return scope.work().made(new Tuple(items.stream().map(scope::value).toList()));
-        }
+    static Expression tuple(List<Expression> items) {
+        return scope ->
+                scope.work().made(new Tuple(items.stream().map(scope::value).toList()));
     }
 
     /** A dict literal; {@code keys} and {@code values} are parallel lists. */
-    record MapOf(List<Expression> keys, List<Expression> values) implements Expression {
-        @Override
-        public Object evaluate(Scope scope) {
+    static Expression map(List<Expression> keys, List<Expression> values) {
+        return scope -> {
             Map<Object, Object> map = new LinkedHashMap<>();
             for (int i = 0; i < keys.size(); i++) {
                 map.put(scope.value(keys.get(i)), scope.value(values.get(i)));
             }
             return scope.work().made(map);
-        }
+        };
     }
 }

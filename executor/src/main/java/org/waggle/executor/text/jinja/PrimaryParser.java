@@ -12,9 +12,9 @@ record PrimaryParser(TokenStream tokens, ExpressionParser expressions) {
         Token token = tokens.next();
         return switch (token.kind()) {
             case NAME -> name(token.text());
-            case STRING -> new Literals.Constant(text(token.text()));
-            case INTEGER -> new Literals.Constant(integer(token.text()));
-            case FLOAT -> new Literals.Constant(Double.parseDouble(token.text().replace("_", "")));
+            case STRING -> Literals.constant(text(token.text()));
+            case INTEGER -> Literals.constant(integer(token.text()));
+            case FLOAT -> Literals.constant(Double.parseDouble(token.text().replace("_", "")));
             case OPERATOR -> bracketed(token);
             default -> throw TemplateFailure.of("line %d: %s where a value was expected", token.line(), token.shown());
         };
@@ -22,10 +22,10 @@ record PrimaryParser(TokenStream tokens, ExpressionParser expressions) {
 
     private static Expression name(String name) {
         return switch (name) {
-            case "true", "True" -> new Literals.Constant(true);
-            case "false", "False" -> new Literals.Constant(false);
-            case "none", "None" -> new Literals.Constant(NoneValue.NONE);
-            default -> new Literals.Name(name);
+            case "true", "True" -> Literals.constant(true);
+            case "false", "False" -> Literals.constant(false);
+            case "none", "None" -> Literals.constant(NoneValue.NONE);
+            default -> Literals.variable(name);
         };
     }
 
@@ -49,7 +49,7 @@ record PrimaryParser(TokenStream tokens, ExpressionParser expressions) {
     private Expression bracketed(Token token) {
         return switch (token.text()) {
             case "(" -> parenthesised();
-            case "[" -> new Literals.ListOf(upTo("]", expressions::expression));
+            case "[" -> Literals.list(upTo("]", expressions::expression));
             case "{" -> map();
             default -> throw TemplateFailure.of("line %d: %s where a value was expected", token.line(), token.shown());
         };
@@ -57,7 +57,7 @@ record PrimaryParser(TokenStream tokens, ExpressionParser expressions) {
 
     private Expression parenthesised() {
         if (tokens.skipOperator(")")) {
-            return new Literals.TupleOf(List.of());
+            return Literals.tuple(List.of());
         }
         Expression value = expressions.tuple(expressions::expression);
         tokens.expectOperator(")");
@@ -71,7 +71,7 @@ record PrimaryParser(TokenStream tokens, ExpressionParser expressions) {
             tokens.expectOperator(":");
             return expressions.expression();
         });
-        return new Literals.MapOf(keys, values);
+        return Literals.map(keys, values);
     }
 
     private List<Expression> upTo(String end, Supplier<Expression> item) {

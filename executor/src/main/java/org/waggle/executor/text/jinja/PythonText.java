@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Converts values to strings as Python does. */
-final class PythonText {
+public final class PythonText {
     private static final int FLOAT_DIGITS = 17;
     private static final int PLAIN_EXPONENT = 16;
 
@@ -143,16 +143,13 @@ final class PythonText {
         return Character.isWhitespace(point) || Character.isSpaceChar(point) || point == 0x85;
     }
 
-    static String strip(String text) {
-        return stripStart(stripEnd(text));
-    }
-
-    static String stripStart(String text) {
+    /** Strips as Python does, which also counts no-break spaces as whitespace. */
+    public static String strip(String text) {
         int begin = 0;
         while (begin < text.length() && isSpace(text.charAt(begin))) {
             begin++;
         }
-        return text.substring(begin);
+        return stripEnd(text.substring(begin));
     }
 
     static String stripEnd(String text) {

@@ -45,11 +45,11 @@ final class StatementParser {
     private Statement statement() {
         Token token = tokens.next();
         return switch (token.kind()) {
-            case TEXT -> new Statements.Text(token.text());
+            case TEXT -> Statements.text(token.text());
             case VARIABLE_BEGIN -> {
                 Expression value = expressions.tuple(expressions::expression);
                 tokens.expect(Kind.VARIABLE_END, "}}");
-                yield new Statements.Print(value);
+                yield Statements.print(value);
             }
             default -> tag();
         };
@@ -65,7 +65,7 @@ final class StatementParser {
             case "call" -> call();
             case "filter" -> filter();
             case "with" -> with();
-            case "generation" -> new Statements.Generation(rest("endgeneration"));
+            case "generation" -> Statements.generation(rest("endgeneration"));
             case "break", "continue" -> control(name.equals("break") ? Flow.BREAK : Flow.CONTINUE);
             default -> throw tokens.failure("unsupported tag '" + name + "'");
         };
@@ -101,7 +101,7 @@ final class StatementParser {
             tokens.enter();
             Statement otherwise = conditional();
             tokens.leave();
-            return new Statements.If(condition, then, new Body(List.of(otherwise)));
+            return Statements.conditional(condition, then, new Body(List.of(otherwise)));
         }
         Body otherwise = new Body(List.of());
         if (tokens.skipName("else")) {
@@ -111,14 +111,14 @@ final class StatementParser {
         }
         tokens.expectName("endif");
         end();
-        return new Statements.If(condition, then, otherwise);
+        return Statements.conditional(condition, then, otherwise);
     }
 
     private Statement loop() {
         List<String> targets = targets();
         tokens.expectName("in");
         Expression items = expressions.tuple(expressions::or);
-        Expression condition = tokens.skipName("if") ? expressions.expression() : new Literals.Constant(true);
+        Expression condition = tokens.skipName("if") ? expressions.expression() : Literals.constant(true);
         end();
         loops++;
         Body body = body(Set.of("else", "endfor"));
@@ -153,12 +153,12 @@ final class StatementParser {
             String attribute = tokens.expect(Kind.NAME, "a name").text();
             tokens.expectOperator("=");
             return ended(
-                    new Statements.SetAttribute(targets.get(0), attribute, expressions.tuple(expressions::expression)));
+                    Statements.setAttribute(targets.get(0), attribute, expressions.tuple(expressions::expression)));
         }
         if (tokens.skipOperator("=")) {
-            return ended(new Statements.Set(targets, expressions.tuple(expressions::expression)));
+            return ended(Statements.set(targets, expressions.tuple(expressions::expression)));
         }
-        return new Statements.Set(targets, written(expressions::filtered, "endset"));
+        return Statements.set(targets, written(expressions::filtered, "endset"));
     }
 
     /** Parses a block into an expression that renders its body and applies the filters of its opening tag. */
@@ -194,7 +194,7 @@ final class StatementParser {
             defaults.add(
                     tokens.skipOperator("=")
                             ? expressions.expression()
-                            : new Literals.Constant(new Undefined("parameter '" + name + "' was not provided")));
+                            : Literals.constant(new Undefined("parameter '" + name + "' was not provided")));
             if (!tokens.isOperator(")")) {
                 tokens.expectOperator(",");
             }
@@ -208,11 +208,11 @@ final class StatementParser {
             throw tokens.failure("a call block that calls nothing");
         }
         Body body = rest("endcall");
-        return new Statements.Print(call.with(Macro.CALLER, scope -> new Macro(Macro.CALLER, parameters, body, scope)));
+        return Statements.print(call.with(Macro.CALLER, scope -> new Macro(Macro.CALLER, parameters, body, scope)));
     }
 
     private Statement filter() {
-        return new Statements.Print(written(text -> expressions.filtered(expressions.filter(text)), "endfilter"));
+        return Statements.print(written(text -> expressions.filtered(expressions.filter(text)), "endfilter"));
     }
 
     private Statement with() {
@@ -220,12 +220,12 @@ final class StatementParser {
         while (!tokens.is(Kind.BLOCK_END)) {
             List<String> targets = List.of(tokens.expect(Kind.NAME, "a name").text());
             tokens.expectOperator("=");
-            sets.add(new Statements.Set(targets, expressions.expression()));
+            sets.add(Statements.set(targets, expressions.expression()));
             if (!tokens.is(Kind.BLOCK_END)) {
                 tokens.expectOperator(",");
             }
         }
-        return new Statements.With(new Body(sets), rest("endwith"));
+        return Statements.with(new Body(sets), rest("endwith"));
     }
 
     private Statement control(Flow flow) {

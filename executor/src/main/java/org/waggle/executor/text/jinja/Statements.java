@@ -7,66 +7,57 @@ import org.waggle.executor.text.jinja.Statement.Flow;
 final class Statements {
     private Statements() {}
 
-    record Text(String text) implements Statement {
-        @Override
-        public Flow render(Scope scope, Output out) {
+    static Statement text(String text) {
+        return (scope, out) -> {
             out.write(text);
             return Flow.ON;
-        }
+        };
     }
 
-    record Print(Expression value) implements Statement {
-        @Override
-        public Flow render(Scope scope, Output out) {
+    static Statement print(Expression value) {
+        return (scope, out) -> {
             out.write(PythonText.str(scope.value(value)));
             return Flow.ON;
-        }
+        };
     }
 
-    record If(Expression condition, Body then, Body otherwise) implements Statement {
-        @Override
-        public Flow render(Scope scope, Output out) {
-            return (Truth.of(scope.value(condition)) ? then : otherwise).render(scope, out);
-        }
+    static Statement conditional(Expression condition, Body then, Body otherwise) {
+        return (scope, out) -> (Truth.of(scope.value(condition)) ? then : otherwise).render(scope, out);
     }
 
-    record Set(List<String> targets, Expression value) implements Statement {
-        @Override
-        public Flow render(Scope scope, Output out) {
+    static Statement set(List<String> targets, Expression value) {
+        return (scope, out) -> {
             scope.set(targets, scope.value(value));
             return Flow.ON;
-        }
+        };
     }
 
     /** {@code set name.attribute = value}, which only a namespace allows. */
-    record SetAttribute(String name, String attribute, Expression value) implements Statement {
-        @Override
-        public Flow render(Scope scope, Output out) {
+    static Statement setAttribute(String name, String attribute, Expression value) {
+        return (scope, out) -> {
             if (!(scope.named(name) instanceof Namespace namespace)) {
                 throw TemplateFailure.of("'%s' is not a namespace, so its attributes can't be set", name);
             }
             namespace.set(attribute, scope.value(value));
             return Flow.ON;
-        }
+        };
     }
 
-    record Generation(Body body) implements Statement {
-        @Override
-        public Flow render(Scope scope, Output out) {
+    static Statement generation(Body body) {
+        return (scope, out) -> {
             String mark = scope.named(Template.GENERATION_MARK) instanceof String text ? text : "";
             out.write(mark);
             Flow flow = body.render(scope, out);
             out.write(mark);
             return flow;
-        }
+        };
     }
 
-    record With(Body sets, Body body) implements Statement {
-        @Override
-        public Flow render(Scope scope, Output out) {
+    static Statement with(Body sets, Body body) {
+        return (scope, out) -> {
             Scope inner = scope.inner();
             sets.render(inner, out);
             return body.render(inner, out);
-        }
+        };
     }
 }

@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.waggle.common.architecture.Multimodal;
 import org.waggle.common.failure.RunException;
@@ -189,39 +190,27 @@ public final class Tokenizer implements AutoCloseable {
     }
 
     private int[] encode(String text, boolean special) {
-        try {
-            return ids(text, special);
-        } catch (RuntimeException e) {
-            throw unencodable(text, e);
-        }
+        return encoding(text, () -> ids(text, special));
     }
 
     /** Tokenizes a pair with its special tokens. If one text is empty, the other stands alone. */
     public EncodedTexts encodePair(String first, String second) {
-        try {
+        return encoding(first + second, () -> {
             Encoding encoding = first.isEmpty() || second.isEmpty()
                     ? tokenizer.encode(first + second, true, false)
                     : tokenizer.encode(first, second, true, false);
             return new EncodedTexts(
                     narrowed(encoding.getIds()), narrowed(encoding.getTypeIds()), narrowed(encoding.getSequenceIds()));
-        } catch (RuntimeException e) {
-            throw unencodable(first + second, e);
-        } finally {
-            Reference.reachabilityFence(this);
-        }
+        });
     }
 
     /** Like {@link #encode}, with a loss mask that selects the tokens overlapping the given code point offsets. */
     public MaskedTokens encodeMasked(String text, BitSet trained) {
-        try {
+        return encoding(text, () -> {
             Encoding encoding = tokenizer.encode(text, false, false);
             CharSpan[] spans = encoding.getCharTokenSpans();
             return MaskedTokens.of(narrowed(encoding.getIds()), i -> spans[i] != null && overlaps(spans[i], trained));
-        } catch (RuntimeException e) {
-            throw unencodable(text, e);
-        } finally {
-            Reference.reachabilityFence(this);
-        }
+        });
     }
 
     /**
@@ -237,9 +226,16 @@ public final class Tokenizer implements AutoCloseable {
         return Arrays.stream(values).mapToInt(Math::toIntExact).toArray();
     }
 
-    private RunException unencodable(String text, RuntimeException failure) {
-        return RunException.input(
-                "Cannot encode '%s': %s (the tokenizer's vocabulary lacks it)", text, unknown(text, failure));
+    /** Runs a native call that tokenizes a text. If it fails, names the character that the vocabulary lacks. */
+    private <R> R encoding(String text, Supplier<R> call) {
+        try {
+            return call.get();
+        } catch (RuntimeException e) {
+            throw RunException.input(
+                    "Cannot encode '%s': %s (the tokenizer's vocabulary lacks it)", text, unknown(text, e));
+        } finally {
+            Reference.reachabilityFence(this);
+        }
     }
 
     /**

@@ -15,12 +15,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.IntPredicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.waggle.common.data.ToolCall;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.storage.Json;
+import org.waggle.executor.text.jinja.PythonText;
 
 /**
  * Converts the string arguments of a call to the types of its tool's JSON Schema, as transformers' response parser
@@ -118,7 +118,7 @@ public record ArgumentTypes(JsonNode tools) {
         }
         return types.stream()
                 .filter(type -> value.isTextual())
-                .flatMap(type -> as(type, strip(value.textValue())).stream())
+                .flatMap(type -> as(type, PythonText.strip(value.textValue())).stream())
                 .findFirst()
                 .orElse(value);
     }
@@ -169,19 +169,5 @@ public record ArgumentTypes(JsonNode tools) {
                         .collect(Collectors.joining()))
                 .filter(form.asMatchPredicate())
                 .map(ascii -> ascii.replace("_", ""));
-    }
-
-    /** Strips as Python does, which also counts no-break spaces as whitespace. */
-    private static String strip(String text) {
-        IntPredicate isSpace = next -> Character.isWhitespace(next) || Character.isSpaceChar(next) || next == 0x85;
-        int begin = 0;
-        int end = text.length();
-        while (begin < end && isSpace.test(text.charAt(begin))) {
-            begin++;
-        }
-        while (end > begin && isSpace.test(text.charAt(end - 1))) {
-            end--;
-        }
-        return text.substring(begin, end);
     }
 }

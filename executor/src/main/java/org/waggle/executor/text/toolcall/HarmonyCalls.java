@@ -1,10 +1,7 @@
 package org.waggle.executor.text.toolcall;
 
-import com.fasterxml.jackson.databind.node.TextNode;
-import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import org.waggle.common.data.ToolCall;
 
 /**
  * A message of gpt-oss with a recipient: {@code to=functions.NAME<|channel|>commentary json<|message|>JSON} in its
@@ -28,10 +25,6 @@ record HarmonyCalls() implements CallSyntax {
                 .split("[\\s<]", 2)[0]
                 .replaceFirst("^functions\\.", "");
         int end = JsonCalls.endOfValue(text, opening.end());
-        ToolCall call = JsonCalls.parse(text.substring(opening.end(), end))
-                .filter(arguments -> !arguments.isMissingNode())
-                .map(arguments -> JsonCalls.call(TextNode.valueOf(name), arguments))
-                .orElse(ToolCall.malformed(JsonCalls.INVALID));
-        return new CallBlock(List.of(new WrittenCall(call, "")), end);
+        return JsonCalls.named(name, text.substring(opening.end(), end), "", end);
     }
 }

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.TextNode;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
@@ -89,6 +90,15 @@ final class JsonCalls {
         return new CallBlock(calls, end);
     }
 
+    /** Parses JSON as the arguments of a call whose name and id were written before them. */
+    static CallBlock named(String name, String json, String id, int end) {
+        ToolCall call = parse(json)
+                .filter(arguments -> !arguments.isMissingNode())
+                .map(arguments -> call(TextNode.valueOf(name), arguments))
+                .orElse(ToolCall.malformed(INVALID));
+        return new CallBlock(List.of(new WrittenCall(call, id)), end);
+    }
+
     private static WrittenCall call(JsonNode call) {
         JsonNode given = call.path(call.has("arguments") ? "arguments" : "parameters");
         Optional<JsonNode> arguments = given.isTextual() ? parse(given.textValue()) : Optional.of(given);
@@ -98,7 +108,7 @@ final class JsonCalls {
     }
 
     /** Returns the call with this name and these arguments, which may be missing or null. */
-    static ToolCall call(JsonNode name, JsonNode arguments) {
+    private static ToolCall call(JsonNode name, JsonNode arguments) {
         if (!name.isTextual()) {
             return ToolCall.malformed("the tool call must be a JSON object with a name");
         }

@@ -1,12 +1,9 @@
 package org.waggle.executor.text.toolcall;
 
-import com.fasterxml.jackson.databind.node.TextNode;
-import java.util.List;
 import java.util.Objects;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.waggle.common.data.ToolCall;
 
 /**
  * Mistral's calls. Up to version 7 of its tokenizer, {@code [TOOL_CALLS]} precedes a JSON list. From version 11 it
@@ -30,10 +27,7 @@ record MistralCalls() implements CallSyntax {
             return JsonCalls.oneOrMore(text.substring(opening.end(), end), end);
         }
         int end = JsonCalls.endOfValue(text, name.end());
-        ToolCall call = JsonCalls.parse(text.substring(name.end(), end))
-                .filter(arguments -> !arguments.isMissingNode())
-                .map(arguments -> JsonCalls.call(TextNode.valueOf(name.group(1)), arguments))
-                .orElse(ToolCall.malformed(JsonCalls.INVALID));
-        return new CallBlock(List.of(new WrittenCall(call, Objects.requireNonNullElse(name.group(2), ""))), end);
+        String id = Objects.requireNonNullElse(name.group(2), "");
+        return JsonCalls.named(name.group(1), text.substring(name.end(), end), id, end);
     }
 }
