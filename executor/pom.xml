@@ -80,6 +80,7 @@
                 <include>org/waggle/executor/Golden.class</include>
                 <include>org/waggle/executor/LinearTime.class</include>
                 <include>org/waggle/executor/LocalBatch.class</include>
+                <include>org/waggle/executor/OfflineContext.class</include>
                 <include>org/waggle/executor/OldestCpu.class</include>
                 <include>org/waggle/executor/ShortLimit*.class</include>
                 <include>org/waggle/executor/learn/objective/ExamplePairs.class</include>

@@ -8,15 +8,15 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.resolve.RecipeReader;
-import org.waggle.common.recipe.resolve.ResolutionContext;
 import org.waggle.common.recipe.yaml.RecipeWriter;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.spi.Plugin;
 import org.waggle.driver.train.phase.PhasePlugin;
 import org.waggle.executor.BuiltinPlugin;
+import org.waggle.executor.OfflineContext;
 
 /** A shipped recipe from {@code recipes/}, resolved without access to its model or data. */
-public record ShippedRecipe(Path file) implements ResolutionContext {
+public record ShippedRecipe(Path file) implements OfflineContext {
     public static final Checkpoint SMOLLM2 = new Checkpoint(
             134_515_008,
             true,

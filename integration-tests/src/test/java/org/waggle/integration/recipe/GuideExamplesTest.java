@@ -17,8 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.waggle.common.recipe.resolve.JobRecipes;
 import org.waggle.common.recipe.resolve.RecipeReader;
-import org.waggle.common.recipe.resolve.ResolutionContext;
 import org.waggle.driver.recipe.ShippedRecipe;
+import org.waggle.executor.OfflineContext;
 
 /** Validates every YAML example in the training guides, without models, data or Spark. */
 @Tag("slow")
@@ -83,7 +83,7 @@ class GuideExamplesTest {
     }
 
     /** A small chat model and the datasets that the guides name. */
-    private record ExampleEnvironment() implements ResolutionContext {
+    private record ExampleEnvironment() implements OfflineContext {
         @Override
         public Cluster cluster() {
             return new Cluster(1, 8, 0);

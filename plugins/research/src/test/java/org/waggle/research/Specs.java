@@ -2,10 +2,10 @@ package org.waggle.research;
 
 import java.util.Map;
 import org.waggle.common.recipe.resolve.RecipeReader;
-import org.waggle.common.recipe.resolve.ResolutionContext;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.spi.Reward;
 import org.waggle.executor.BuiltinPlugin;
+import org.waggle.executor.OfflineContext;
 
 /** Reads components from YAML, with their defaults. */
 public final class Specs {
@@ -19,7 +19,7 @@ public final class Specs {
     }
 
     /** The specs of these tests need no cluster, model or data. */
-    private record Isolated() implements ResolutionContext {
+    private record Isolated() implements OfflineContext {
         @Override
         public Cluster cluster() {
             throw new UnsupportedOperationException();

@@ -54,14 +54,10 @@ public interface ResolutionContext {
     Cluster cluster();
 
     /** Returns how many GPUs a task can reserve for lanes of its own; at least 1. */
-    default int gpusPerTask() {
-        return 1;
-    }
+    int gpusPerTask();
 
     /** Returns the narrowest type that the GPUs multiply, which is bfloat16 if they are unknown; empty on CPUs. */
-    default Optional<Precision> gpuPrecision() {
-        return Optional.empty();
-    }
+    Optional<Precision> gpuPrecision();
 
     /** Returns the metadata of the model in a folder. */
     Checkpoint checkpoint(String folder);
@@ -70,29 +66,19 @@ public interface ResolutionContext {
      * Returns the classifier-free guidance settings saved with the diffusion model in a folder; empty if it was trained
      * with the default guidance.
      */
-    default Optional<PromptRecipe> guidance(String folder) {
-        return Optional.empty();
-    }
+    Optional<PromptRecipe> guidance(String folder);
 
     /** Returns the folder of the model that a run or series has produced; any other model is returned unchanged. */
-    default String resultOf(String model) {
-        return model;
-    }
+    String resultOf(String model);
 
     /** Returns a model's name in the form that a run stores, in which a Hub id is pinned to a commit. */
-    default String pinned(String model) {
-        return model;
-    }
+    String pinned(String model);
 
     /** Returns a context that reads datasets as the given models need them, which depends on the models' media type. */
-    default ResolutionContext forModels(List<String> folders) {
-        return this;
-    }
+    ResolutionContext forModels(List<String> folders);
 
     /** Returns the number of training rows at a path, if that is known without reading them. */
-    default OptionalLong rows(String path, String format) {
-        return OptionalLong.empty();
-    }
+    OptionalLong rows(String path, String format);
 
     /** Infers the file format of a dataset path, and returns its recipe name. */
     String format(String path);
@@ -101,9 +87,7 @@ public interface ResolutionContext {
     Map<String, String> columns(String path, String format);
 
     /** Whether the path is a folder with a validation or test split beside its training files. */
-    default boolean hasHeldOutSplit(String path, String format) {
-        return false;
-    }
+    boolean hasHeldOutSplit(String path, String format);
 
     /** Infers the role-to-column mapping of a table or query. One of the two arguments is empty. */
     Map<String, String> columnsOfTable(String name, String sql);
@@ -117,17 +101,13 @@ public interface ResolutionContext {
      * @param task the task's scalar keys
      * @param roles the column of each role
      */
-    default boolean hasImageParts(Map<String, String> task, Map<String, String> roles) {
-        return false;
-    }
+    boolean hasImageParts(Map<String, String> task, Map<String, String> roles);
 
     /** Returns the engine settings, with those in {@code open} changed until the run fits in GPU memory. */
-    default EngineRecipe fitted(Recipe recipe, Set<Choice> open) {
-        return recipe.engine();
-    }
+    EngineRecipe fitted(Recipe recipe, Set<Choice> open);
 
     /**
      * Receives each resolved key's path, YAML value and rule. A later call for the same key supersedes an earlier one.
      */
-    default void decided(String key, String value, String rule) {}
+    void decided(String key, String value, String rule);
 }

@@ -1,0 +1,69 @@
+package org.waggle.executor;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.waggle.common.data.Choice;
+import org.waggle.common.data.Precision;
+import org.waggle.common.recipe.EngineRecipe;
+import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.resolve.ResolutionContext;
+
+/** Resolves recipes without GPUs, the Hub or earlier runs. */
+public interface OfflineContext extends ResolutionContext {
+    @Override
+    default int gpusPerTask() {
+        return 1;
+    }
+
+    @Override
+    default Optional<Precision> gpuPrecision() {
+        return Optional.empty();
+    }
+
+    @Override
+    default Optional<PromptRecipe> guidance(String folder) {
+        return Optional.empty();
+    }
+
+    @Override
+    default String resultOf(String model) {
+        return model;
+    }
+
+    @Override
+    default String pinned(String model) {
+        return model;
+    }
+
+    @Override
+    default ResolutionContext forModels(List<String> folders) {
+        return this;
+    }
+
+    @Override
+    default OptionalLong rows(String path, String format) {
+        return OptionalLong.empty();
+    }
+
+    @Override
+    default boolean hasHeldOutSplit(String path, String format) {
+        return false;
+    }
+
+    @Override
+    default boolean hasImageParts(Map<String, String> task, Map<String, String> roles) {
+        return false;
+    }
+
+    @Override
+    default EngineRecipe fitted(Recipe recipe, Set<Choice> open) {
+        return recipe.engine();
+    }
+
+    @Override
+    default void decided(String key, String value, String rule) {}
+}
