@@ -8,7 +8,6 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Reads and copies component records by reflection, whichever jar defines them. */
 public final class Records {
@@ -68,15 +67,20 @@ public final class Records {
 
     /** Returns a record of the same class with other values, given in order. */
     public static Record with(Record record, Collection<?> values) {
-        Class<?>[] types = Stream.of(record.getClass().getRecordComponents())
-                .map(RecordComponent::getType)
-                .toArray(Class<?>[]::new);
         try {
-            Constructor<? extends Record> constructor = record.getClass().getDeclaredConstructor(types);
-            constructor.setAccessible(true);
-            return constructor.newInstance(values.toArray());
+            return construct(record.getClass(), values);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("Cannot copy " + record.getClass().getName(), e);
         }
+    }
+
+    /** Calls a record's canonical constructor, even if it is not public. */
+    public static <R> R construct(Class<R> record, Collection<?> values) throws ReflectiveOperationException {
+        Class<?>[] types = components(record).values().stream()
+                .map(RecordComponent::getType)
+                .toArray(Class<?>[]::new);
+        Constructor<R> constructor = record.getDeclaredConstructor(types);
+        constructor.setAccessible(true);
+        return constructor.newInstance(values.toArray());
     }
 }

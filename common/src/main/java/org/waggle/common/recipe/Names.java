@@ -10,19 +10,14 @@ import org.waggle.common.data.Records;
 public final class Names {
     private Names() {}
 
-    /** Converts {@code divideByStd} or {@code DIVIDE_BY_STD} to {@code divide-by-std}. */
-    public static String kebab(String javaName) {
-        return Records.kebab(javaName);
-    }
-
     /** Returns an enum constant's spelling in recipes. */
     public static String of(Enum<?> constant) {
-        return kebab(constant.name());
+        return Records.kebab(constant.name());
     }
 
     /** Returns an extension point's display name, such as {@code advantage} for {@code AdvantageEstimator}. */
     public static String ofAxis(Class<?> axis) {
-        return kebab(axis.getSimpleName().replaceFirst("(Recipe|Estimator)$", ""));
+        return Records.kebab(axis.getSimpleName().replaceFirst("(Recipe|Estimator)$", ""));
     }
 
     /** Returns {@code did you mean X? known: X, Y, Z}, without the suggestion if no name is similar. */

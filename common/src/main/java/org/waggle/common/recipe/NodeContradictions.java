@@ -1,6 +1,7 @@
 package org.waggle.common.recipe;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -36,20 +37,18 @@ record NodeContradictions(Recipe recipe) {
         }
         Set<String> others = new TreeSet<>(recipe.nodes().keySet());
         others.remove(name);
-        node.drawsFrom().stream()
-                .filter(from -> !others.contains(from))
-                .forEach(from ->
-                        found.add(Conflict.invalid(key + ".draws-from", "%s (must be a subset of %s)", from, others)));
+        found.addAll(outside(key + ".draws-from", node.drawsFrom(), others));
         List<String> phases = recipe.phases().stream().map(PhaseRecipe::name).toList();
-        node.frozenIn().stream()
-                .filter(phase -> !phases.contains(phase))
-                .forEach(phase ->
-                        found.add(Conflict.invalid(key + ".frozen-in", "%s (must be a subset of %s)", phase, phases)));
-        node.optimizers().keySet().stream()
-                .filter(phase -> !phases.contains(phase))
-                .forEach(phase ->
-                        found.add(Conflict.invalid(key + ".optimizers", "%s (must be a subset of %s)", phase, phases)));
+        found.addAll(outside(key + ".frozen-in", node.frozenIn(), phases));
+        found.addAll(outside(key + ".optimizers", node.optimizers().keySet(), phases));
         recipe.phases().forEach(phase -> found.addAll(phase.contradictions(key, node)));
         return found;
+    }
+
+    private static List<String> outside(String key, Collection<String> names, Collection<String> known) {
+        return names.stream()
+                .filter(name -> !known.contains(name))
+                .map(name -> Conflict.invalid(key, "%s (must be a subset of %s)", name, known))
+                .toList();
     }
 }

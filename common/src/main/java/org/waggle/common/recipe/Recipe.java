@@ -240,6 +240,7 @@ public record Recipe(
         Map<String, Evaluator> enough = new TreeMap<>(evaluators);
         enough.values()
                 .removeIf(evaluator -> !evaluator.objection(others.keySet()).isEmpty());
+        requireChannels(others);
         return withRewardsAndEvaluators(others, enough);
     }
 
@@ -247,26 +248,8 @@ public record Recipe(
         boolean isMeasured = evaluators.keySet().stream()
                 .noneMatch(evaluator ->
                         !fewer.containsKey(evaluator) && checkpoints.best().startsWith(evaluator + "/"));
-        return new Recipe(
-                name,
-                seed,
-                models,
-                task,
-                environment,
-                episodes,
-                otherRewards,
-                fewer,
-                validation,
-                engine,
-                isMeasured ? checkpoints : checkpoints.withoutBest(),
-                nodes,
-                exchange,
-                scheduled,
-                trackers,
-                rollouts,
-                warnings,
-                tuning,
-                phases);
+        Recipe changed = Records.with(Records.with(this, "rewards", otherRewards), "evaluators", fewer);
+        return isMeasured ? changed : Records.with(changed, "checkpoints", checkpoints.withoutBest());
     }
 
     /**

@@ -2,6 +2,7 @@ package org.waggle.common.recipe;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.waggle.common.data.Records;
 
 /** Finds the conflicts between a phase's reference and the rest of a recipe. */
 record ReferenceContradictions(Recipe recipe, PhaseRecipe phase) {
@@ -32,7 +33,7 @@ record ReferenceContradictions(Recipe recipe, PhaseRecipe phase) {
             found.add(Conflict.invalid(
                     key,
                     "%s (must %s: the %s %s a reference policy)",
-                    Names.kebab(reference.getClass().getSimpleName()),
+                    Records.kebab(reference.getClass().getSimpleName()),
                     isUsed ? "not be none" : "be none",
                     isUsed && !phase.objective().usesReference() ? "advantage" : "objective",
                     isUsed ? "needs" : "doesn't use"));

@@ -51,7 +51,7 @@ public record CompletionLimits(int maxTokens, List<String> stop, boolean ofEpiso
      * first, because evaluators use that task.
      */
     static Optional<CompletionLimits> of(YamlNode recipe) {
-        List<YamlNode> sampling = phases(recipe).stream()
+        List<YamlNode> sampling = YamlPath.items(recipe, "phases").stream()
                 .filter(phase -> YamlPath.text(phase, "model").equals(trainedLast(recipe)))
                 .filter(phase -> settings(phase).isPresent())
                 .toList();
@@ -68,8 +68,7 @@ public record CompletionLimits(int maxTokens, List<String> stop, boolean ofEpiso
 
     /** Returns whether a sampler chooses among labels. Its completions end with the label, so it inherits no limits. */
     public static boolean hasLabels(YamlNode sampler) {
-        return YamlPath.at(sampler, "labels").orElse(null) instanceof YamlNode.Items labels
-                && !labels.items().isEmpty();
+        return !YamlPath.items(sampler, "labels").isEmpty();
     }
 
     /** Returns the limits as YAML. */
@@ -108,11 +107,10 @@ public record CompletionLimits(int maxTokens, List<String> stop, boolean ofEpiso
     }
 
     private static CompletionLimits read(YamlNode settings, boolean ofEpisodes) {
-        YamlNode.Items stop = (YamlNode.Items) YamlPath.at(settings, STOP).orElseThrow();
         return new CompletionLimits(
                 (Integer) ScalarReader.read(
                         int.class, YamlPath.at(settings, MAX_TOKENS).orElseThrow(), MAX_TOKENS),
-                stop.items().stream()
+                YamlPath.items(settings, STOP).stream()
                         .map(text -> (String) ScalarReader.read(String.class, text, STOP))
                         .toList(),
                 ofEpisodes);
@@ -129,12 +127,8 @@ public record CompletionLimits(int maxTokens, List<String> stop, boolean ofEpiso
                 .or(() -> settings(sampler));
     }
 
-    private static List<YamlNode> phases(YamlNode recipe) {
-        return YamlPath.at(recipe, "phases").orElse(null) instanceof YamlNode.Items phases ? phases.items() : List.of();
-    }
-
     private static String trainedLast(YamlNode recipe) {
-        List<YamlNode> phases = phases(recipe);
+        List<YamlNode> phases = YamlPath.items(recipe, "phases");
         return phases.isEmpty() ? "" : YamlPath.text(phases.get(phases.size() - 1), "model");
     }
 

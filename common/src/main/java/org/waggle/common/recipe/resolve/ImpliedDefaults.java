@@ -21,13 +21,11 @@ record ImpliedDefaults(AutoValues recipe, SettingOverrides settings) {
         YamlNode root = recipe.recipe();
         Optional<YamlNode> needsMetric = YamlPath.at(root, RESULT)
                 .filter(any -> YamlPath.text(root, RESULT).equals("best"));
-        if (YamlPath.child(root, "phases").orElse(null) instanceof YamlNode.Items phases) {
-            for (YamlNode phase : phases.items()) {
-                adjust(phase);
-                if (isPositive(phase, PATIENCE)
-                        && YamlPath.text(phase, "early-stopping.metric").isEmpty()) {
-                    needsMetric = YamlPath.at(phase, PATIENCE);
-                }
+        for (YamlNode phase : YamlPath.items(root, "phases")) {
+            adjust(phase);
+            if (isPositive(phase, PATIENCE)
+                    && YamlPath.text(phase, "early-stopping.metric").isEmpty()) {
+                needsMetric = YamlPath.at(phase, PATIENCE);
             }
         }
         if (needsMetric.isPresent() && YamlPath.text(root, "checkpoints.best").isEmpty()) {

@@ -93,13 +93,13 @@ record KeptValues(BegunRun run, Optional<YamlNode> stored, Optional<YamlNode> gi
 
     private YamlNode kept(YamlNode own, YamlNode value, String path) {
         if (!canonical(own).equals(canonical(value))) {
-            run.log().note("the run keeps %s: %s, as it began".formatted(path, RecipeDefaults.shown(value)));
+            run.log().note("the run keeps %s: %s, as it began".formatted(path, YamlText.shown(value)));
         }
         return value;
     }
 
     private static String canonical(YamlNode value) {
-        String text = RecipeDefaults.shown(value);
+        String text = YamlText.shown(value);
         return NUMBER.matcher(text).matches()
                 ? new BigDecimal(text).stripTrailingZeros().toString()
                 : text;

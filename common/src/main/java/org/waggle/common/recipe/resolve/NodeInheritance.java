@@ -1,11 +1,11 @@
 package org.waggle.common.recipe.resolve;
 
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.waggle.common.recipe.yaml.YamlNode;
+import org.waggle.common.recipe.yaml.YamlPath;
 
 /**
  * Fills in the keys that nodes inherit from the recipe, before strict parsing. A recipe that omits {@code nodes} and
@@ -40,8 +40,8 @@ record NodeInheritance(YamlNode.Mapping recipe) {
 
     private void fill(YamlNode explicit, int index) {
         if (explicit instanceof YamlNode.Mapping node) {
-            inherit(node, "task");
-            inherit(node, "rewards");
+            inherit(recipe, node, "task");
+            inherit(recipe, node, "rewards");
             valueOrDefault(node, "frozen-in", new YamlNode.Items(List.of(), node.place()));
             valueOrDefault(node, "draws-from", new YamlNode.Items(List.of(), node.place()));
             seed(node, index);
@@ -86,19 +86,10 @@ record NodeInheritance(YamlNode.Mapping recipe) {
     }
 
     private List<YamlNode.Mapping> phases() {
-        List<YamlNode.Mapping> phases = new ArrayList<>();
-        if (recipe.values().get("phases") instanceof YamlNode.Items items) {
-            for (YamlNode item : items.items()) {
-                if (item instanceof YamlNode.Mapping phase) {
-                    phases.add(phase);
-                }
-            }
-        }
-        return phases;
-    }
-
-    private void inherit(YamlNode.Mapping node, String key) {
-        inherit(recipe, node, key);
+        return YamlPath.items(recipe, "phases").stream()
+                .filter(YamlNode.Mapping.class::isInstance)
+                .map(YamlNode.Mapping.class::cast)
+                .toList();
     }
 
     private static void inherit(YamlNode.Mapping from, YamlNode.Mapping node, String key) {

@@ -6,7 +6,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.waggle.common.data.Choice;
 import org.waggle.common.data.Precision;
 import org.waggle.common.data.Records;
@@ -19,6 +18,7 @@ import org.waggle.common.recipe.yaml.RecipeSchema;
 import org.waggle.common.recipe.yaml.RecordReader;
 import org.waggle.common.recipe.yaml.YamlNode;
 import org.waggle.common.recipe.yaml.YamlPath;
+import org.waggle.common.recipe.yaml.YamlText;
 
 /**
  * Resolves a recipe by filling in defaults and {@code auto} keys.
@@ -139,7 +139,10 @@ record RecipeDefaults(RecipeSchema schema, RecordReader records, ResolutionConte
                 continue;
             }
             if (next.choice().compareTo(Choice.WEIGHTS) > 0) {
-                context.decided(next.path(), shown(decided.get()), next.choice().meaning());
+                context.decided(
+                        next.path(),
+                        YamlText.shown(decided.get()),
+                        next.choice().meaning());
             }
             next.record().values().put(next.key(), keys.filled(next.type(), decided.get(), next.path()));
         }
@@ -154,18 +157,6 @@ record RecipeDefaults(RecipeSchema schema, RecordReader records, ResolutionConte
                 && !path.text().isBlank()) {
             keys.values().put("path", new YamlNode.Scalar(context.resultOf(path.text()), path.quoted(), path.place()));
         }
-    }
-
-    static String shown(YamlNode value) {
-        if (value instanceof YamlNode.Mapping mapping) {
-            return mapping.values().entrySet().stream()
-                    .map(entry -> entry.getKey() + ": " + shown(entry.getValue()))
-                    .collect(Collectors.joining(", ", "{", "}"));
-        }
-        if (value instanceof YamlNode.Items list) {
-            return list.items().stream().map(RecipeDefaults::shown).collect(Collectors.joining(", ", "[", "]"));
-        }
-        return value instanceof YamlNode.Scalar scalar ? scalar.text() : value.shown();
     }
 
     /** Reports missing {@code models} and {@code task} keys in one message. */

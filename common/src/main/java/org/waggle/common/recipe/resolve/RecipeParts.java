@@ -1,6 +1,6 @@
 package org.waggle.common.recipe.resolve;
 
-import java.util.List;
+import org.waggle.common.data.Records;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.yaml.RecipeSchema;
 import org.waggle.common.recipe.yaml.RecordReader;
@@ -14,7 +14,7 @@ public final class RecipeParts {
     static boolean isRecipe(YamlNode node) {
         return node instanceof YamlNode.Mapping mapping
                 && !mapping.values().containsKey("type")
-                && names(Recipe.class).stream().anyMatch(mapping.values()::containsKey);
+                && Records.components(Recipe.class).keySet().stream().anyMatch(mapping.values()::containsKey);
     }
 
     /**
@@ -37,14 +37,10 @@ public final class RecipeParts {
             return;
         }
         RecordReader.requireKnown(whole, mapping, path);
-        mapping.values().keySet().retainAll(names(part));
+        mapping.values().keySet().retainAll(Records.components(part).keySet());
         mapping.values()
                 .forEach((name, value) ->
                         retain(type(part, name), type(whole, name), value, RecordReader.below(path, name)));
-    }
-
-    private static List<String> names(Class<?> record) {
-        return RecipeSchema.keys(record).stream().map(RecipeSchema.Key::name).toList();
     }
 
     private static Class<?> type(Class<?> record, String key) {

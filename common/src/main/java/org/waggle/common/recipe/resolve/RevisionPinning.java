@@ -1,6 +1,7 @@
 package org.waggle.common.recipe.resolve;
 
 import java.util.function.UnaryOperator;
+import org.waggle.common.data.Records;
 import org.waggle.common.recipe.ModelRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.ReferenceRecipe;
@@ -16,18 +17,7 @@ record RevisionPinning(Recipe recipe, ResolutionContext context) implements Unar
     @Override
     public Object apply(Object component) {
         if (component instanceof ModelRecipe.Pretrained model) {
-            return new ModelRecipe.Pretrained(
-                    context.pinned(model.path()),
-                    model.prompts(),
-                    model.adapter(),
-                    model.input(),
-                    model.truncate(),
-                    model.eosToken(),
-                    model.quantization(),
-                    model.padToken(),
-                    model.chatTemplate(),
-                    model.frozen(),
-                    model.images());
+            return Records.with(model, "path", context.pinned(model.path()));
         }
         if (component instanceof ReferenceRecipe.Model reference) {
             return new ReferenceRecipe.Model(context.pinned(reference.model()), reference.quantization());

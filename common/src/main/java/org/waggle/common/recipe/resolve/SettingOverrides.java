@@ -93,12 +93,10 @@ final class SettingOverrides {
 
     private static List<String> inPhases(Setting setting, YamlNode root, RecipeSchema schema) {
         List<String> paths = new ArrayList<>();
-        if (YamlPath.child(root, PHASES).orElse(null) instanceof YamlNode.Items phases) {
-            for (int i = 0; i < phases.items().size(); i++) {
-                String phase = PHASES + "[" + i + "]";
-                setting.paths(new PhaseKeys(schema, phases.items().get(i), phase))
-                        .forEach(path -> paths.add(phase + "." + path));
-            }
+        List<YamlNode> phases = YamlPath.items(root, PHASES);
+        for (int i = 0; i < phases.size(); i++) {
+            String phase = PHASES + "[" + i + "]";
+            setting.paths(new PhaseKeys(schema, phases.get(i), phase)).forEach(path -> paths.add(phase + "." + path));
         }
         return paths;
     }

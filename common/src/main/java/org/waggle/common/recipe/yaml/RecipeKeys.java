@@ -3,7 +3,6 @@ package org.waggle.common.recipe.yaml;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.waggle.common.failure.Secrets;
 
 /** Flattens a recipe into dotted keys, such as {@code phases.grpo.steps}, and their values. Omits possible secrets. */
@@ -29,7 +28,7 @@ public final class RecipeKeys {
     private void add(String path, YamlNode node) {
         List<String> steps = YamlPath.children(node);
         if (node instanceof YamlNode.Scalar || steps.isEmpty() || isPlain(node)) {
-            keys.put(path, Secrets.redact(text(node)));
+            keys.put(path, Secrets.redact(YamlText.shown(node)));
             return;
         }
         for (String step : steps) {
@@ -42,12 +41,5 @@ public final class RecipeKeys {
 
     private static boolean isPlain(YamlNode node) {
         return node instanceof YamlNode.Items list && list.items().stream().allMatch(YamlNode.Scalar.class::isInstance);
-    }
-
-    private static String text(YamlNode node) {
-        if (node instanceof YamlNode.Items list) {
-            return list.items().stream().map(RecipeKeys::text).collect(Collectors.joining(", ", "[", "]"));
-        }
-        return node instanceof YamlNode.Scalar value ? value.text() : "{}";
     }
 }

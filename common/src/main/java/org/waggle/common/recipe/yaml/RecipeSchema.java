@@ -13,6 +13,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Auto;
@@ -41,79 +42,21 @@ import org.waggle.common.spi.Environment;
 
 /** The schema of recipes: the keys of every record, and the components of every extension point (axis). */
 public final class RecipeSchema {
-    private static final Map<Class<?>, Map<String, Class<?>>> OWN = Map.ofEntries(
-            Map.entry(
-                    ScheduledRecipe.class,
-                    Map.of("none", ScheduledRecipe.None.class, "series", ScheduledRecipe.Series.class)),
-            Map.entry(
-                    TuningRecipe.class, Map.of("none", TuningRecipe.None.class, "halving", TuningRecipe.Halving.class)),
-            Map.entry(
-                    NewDataRecipe.class,
-                    Map.of(
-                            "modified", NewDataRecipe.Modified.class,
-                            "partition", NewDataRecipe.Partition.class,
-                            "column", NewDataRecipe.Column.class)),
-            Map.entry(
-                    ModelRecipe.class,
-                    Map.of(
-                            "random-llama",
-                            ModelRecipe.RandomLlama.class,
-                            "pretrained",
-                            ModelRecipe.Pretrained.class,
-                            "from-config",
-                            ModelRecipe.FromConfig.class,
-                            "copy",
-                            ModelRecipe.Copy.class)),
-            Map.entry(
-                    ReferenceRecipe.class,
-                    Map.of(
-                            "none",
-                            ReferenceRecipe.None.class,
-                            "initial",
-                            ReferenceRecipe.Initial.class,
-                            "periodic",
-                            ReferenceRecipe.Periodic.class,
-                            "base",
-                            ReferenceRecipe.Base.class,
-                            "model",
-                            ReferenceRecipe.Model.class)),
-            Map.entry(
+    /** The extension points with nested components, whose type names are their class names in kebab-case. */
+    private static final Map<Class<?>, Map<String, Class<?>>> OWN = Stream.of(
                     AdapterRecipe.class,
-                    Map.of(
-                            "none", AdapterRecipe.None.class,
-                            "kept", AdapterRecipe.Kept.class,
-                            "lora", AdapterRecipe.Lora.class)),
-            Map.entry(
                     CorrectionRecipe.class,
-                    Map.of(
-                            "none", CorrectionRecipe.None.class,
-                            "truncated", CorrectionRecipe.Truncated.class,
-                            "masked", CorrectionRecipe.Masked.class)),
-            Map.entry(
-                    RolloutsRecipe.class,
-                    Map.of("local", RolloutsRecipe.Local.class, "vllm", RolloutsRecipe.Vllm.class)),
-            Map.entry(
+                    Environment.class,
+                    ExchangeRecipe.class,
                     LastBatch.class,
-                    Map.of(
-                            "auto",
-                            LastBatch.Auto.class,
-                            "filled",
-                            LastBatch.Filled.class,
-                            "smaller",
-                            LastBatch.Smaller.class,
-                            "dropped",
-                            LastBatch.Dropped.class)),
-            Map.entry(Environment.class, Map.of("none", Environment.None.class)),
-            Map.entry(ExchangeRecipe.class, Map.of("none", ExchangeRecipe.None.class)),
-            Map.entry(
+                    ModelRecipe.class,
+                    NewDataRecipe.class,
                     PromptRecipe.class,
-                    Map.of(
-                            "plain",
-                            PromptRecipe.Plain.class,
-                            "chat",
-                            PromptRecipe.Chat.class,
-                            "guided",
-                            PromptRecipe.Guided.class)));
+                    ReferenceRecipe.class,
+                    RolloutsRecipe.class,
+                    ScheduledRecipe.class,
+                    TuningRecipe.class)
+            .collect(Collectors.toMap(axis -> axis, RecipeSchema::nestedComponents));
 
     /** Reflection parses a record's annotations on every call, and resolving a recipe reads its keys many times. */
     private static final ClassValue<List<Key>> KEYS = new ClassValue<>() {
@@ -130,6 +73,12 @@ public final class RecipeSchema {
     /** Combines the registered components with this package's built-in ones. */
     public RecipeSchema(ComponentRegistry registry) {
         this.registry = registry;
+    }
+
+    private static Map<String, Class<?>> nestedComponents(Class<?> axis) {
+        return Stream.of(axis.getDeclaredClasses())
+                .filter(axis::isAssignableFrom)
+                .collect(Collectors.toMap(type -> Records.kebab(type.getSimpleName()), type -> type));
     }
 
     /** Returns an extension point's components by name. This package's own take precedence over registered ones. */
@@ -326,17 +275,6 @@ public final class RecipeSchema {
             return choice().filter(choice ->
                             choice == Choice.HELD_OUT || defaultValue().isEmpty())
                     .isPresent();
-        }
-
-        /** Returns this key's value in a record. */
-        public Object of(Object record) {
-            try {
-                Method accessor = component.getAccessor();
-                accessor.setAccessible(true);
-                return accessor.invoke(record);
-            } catch (ReflectiveOperationException e) {
-                throw new IllegalStateException("Cannot read %s of %s".formatted(name(), record), e);
-            }
         }
     }
 }

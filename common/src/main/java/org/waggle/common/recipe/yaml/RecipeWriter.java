@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import org.waggle.common.data.Records;
 import org.waggle.common.recipe.Names;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.ComponentRegistry;
@@ -88,11 +89,10 @@ public final class RecipeWriter {
     }
 
     private Map<String, Object> keys(Object record) {
-        Map<String, Object> keys = new LinkedHashMap<>();
-        for (RecipeSchema.Key key : RecipeSchema.keys(record.getClass())) {
-            keys.put(key.name(), value(key.component().getGenericType(), key.of(record)));
-        }
-        return keys;
+        Map<String, Object> values = Records.values((Record) record);
+        values.replaceAll((key, value) ->
+                value(RecipeSchema.key(record.getClass(), key).component().getGenericType(), value));
+        return values;
     }
 
     private static YamlNode.Scalar scalar(Object value) {

@@ -1,19 +1,17 @@
 package org.waggle.common.recipe.yaml;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.ParameterizedType;
-import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import org.waggle.common.data.Records;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.InvalidValueException;
 import org.waggle.common.failure.OneLine;
@@ -141,17 +139,12 @@ public final class RecordReader {
             }
             values.add(read(key.component().getGenericType(), value, below));
         }
-        return rewrite.apply(construct(record, values.toArray(), mapping, path));
+        return rewrite.apply(construct(record, values, mapping, path));
     }
 
-    private static Object construct(Class<?> record, Object[] values, YamlNode.Mapping mapping, String path) {
-        Class<?>[] types = Arrays.stream(record.getRecordComponents())
-                .map(RecordComponent::getType)
-                .toArray(Class<?>[]::new);
+    private static Object construct(Class<?> record, List<Object> values, YamlNode.Mapping mapping, String path) {
         try {
-            Constructor<?> constructor = record.getDeclaredConstructor(types);
-            constructor.setAccessible(true);
-            return constructor.newInstance(values);
+            return Records.construct(record, values);
         } catch (InvocationTargetException e) {
             throw refused(record, e.getTargetException(), mapping, path);
         } catch (ReflectiveOperationException e) {
@@ -179,9 +172,7 @@ public final class RecordReader {
     }
 
     private static String keyNames(Class<?> record) {
-        return String.join(
-                ", ",
-                RecipeSchema.keys(record).stream().map(RecipeSchema.Key::name).toList());
+        return String.join(", ", Records.components(record).keySet());
     }
 
     /** Appends a key to a dotted path. */

@@ -7,7 +7,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Interval;
 import org.waggle.common.recipe.Names;
 import org.waggle.common.recipe.WarmUpLength;
@@ -33,7 +32,7 @@ public final class ScalarReader {
     /** The value as the wanted type: int, long, double, boolean, String, Interval, WarmUpLength or an enum. */
     public static Object read(Class<?> type, YamlNode node, String path) {
         if (!(node instanceof YamlNode.Scalar scalar)) {
-            throw invalid(node, path, "must be " + kind(type));
+            throw RecordReader.invalid(node, path, "must be " + kind(type));
         }
         if (type == String.class) {
             return text(scalar, path);
@@ -88,7 +87,7 @@ public final class ScalarReader {
 
     private static String text(YamlNode.Scalar scalar, String path) {
         if (!scalar.quoted() && needsQuotes(scalar.text())) {
-            throw invalid(scalar, path, "must be a string: put it in quotes");
+            throw RecordReader.invalid(scalar, path, "must be a string: put it in quotes");
         }
         return scalar.text();
     }
@@ -101,7 +100,7 @@ public final class ScalarReader {
         }
         double steps = (Double) number(Interval.class, scalar, path);
         if (!Interval.isValid(steps) || LEADING_ZERO.matcher(scalar.text()).matches()) {
-            throw invalid(scalar, path, "must be " + Interval.FORMS);
+            throw RecordReader.invalid(scalar, path, "must be " + Interval.FORMS);
         }
         return Interval.of(steps);
     }
@@ -112,13 +111,13 @@ public final class ScalarReader {
         }
         double length = (Double) number(WarmUpLength.class, scalar, path);
         if (!Interval.isValid(length)) {
-            throw invalid(scalar, path, "must be " + WarmUpLength.FORMS);
+            throw RecordReader.invalid(scalar, path, "must be " + WarmUpLength.FORMS);
         }
         return WarmUpLength.of(length);
     }
 
     private static boolean parseBoolean(YamlNode.Scalar scalar, String path) {
-        return truth(scalar).orElseThrow(() -> invalid(scalar, path, "must be true or false"));
+        return truth(scalar).orElseThrow(() -> RecordReader.invalid(scalar, path, "must be true or false"));
     }
 
     private static Optional<Boolean> truth(YamlNode.Scalar scalar) {
@@ -128,14 +127,14 @@ public final class ScalarReader {
     private static Object number(Class<?> type, YamlNode.Scalar scalar, String path) {
         String text = UNDERSCORE.matcher(scalar.text().strip()).replaceAll("");
         if (!NUMBER.matcher(text).matches()) {
-            throw invalid(scalar, path, "must be " + kind(type));
+            throw RecordReader.invalid(scalar, path, "must be " + kind(type));
         }
         if (isInteger(type)) {
             return parseInteger(type, text, scalar, path);
         }
         double number = Double.parseDouble(text);
         if (!Double.isFinite(number)) {
-            throw invalid(scalar, path, "must be " + kind(type));
+            throw RecordReader.invalid(scalar, path, "must be " + kind(type));
         }
         return number;
     }
@@ -151,11 +150,12 @@ public final class ScalarReader {
             }
         } catch (ArithmeticException e) {
             long largest = isInt ? Integer.MAX_VALUE : Long.MAX_VALUE;
-            throw invalid(scalar, path, "must be an integer with an absolute value of at most %d".formatted(largest));
+            throw RecordReader.invalid(
+                    scalar, path, "must be an integer with an absolute value of at most %d".formatted(largest));
         } catch (NumberFormatException e) {
             // The exponent is out of range; report the error below.
         }
-        throw invalid(scalar, path, "must be an integer");
+        throw RecordReader.invalid(scalar, path, "must be an integer");
     }
 
     private static Object word(Class<?> type, YamlNode.Scalar scalar, String path) {
@@ -177,9 +177,5 @@ public final class ScalarReader {
         return Arrays.stream(type.getEnumConstants())
                 .map(constant -> Names.of((Enum<?>) constant))
                 .toList();
-    }
-
-    private static RunException invalid(YamlNode node, String path, String rule) {
-        return RecordReader.invalid(node, path, rule);
     }
 }

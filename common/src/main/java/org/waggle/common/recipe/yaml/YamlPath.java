@@ -49,6 +49,11 @@ public record YamlPath(List<String> steps) {
         return at(root, path).orElse(null) instanceof YamlNode.Scalar scalar ? scalar.text() : "";
     }
 
+    /** Returns the items of the list at a path; none if there is no list. */
+    public static List<YamlNode> items(YamlNode root, String path) {
+        return at(root, path).orElse(null) instanceof YamlNode.Items list ? list.items() : List.of();
+    }
+
     /** Returns the deepest existing value on a path. That is the root if the path's syntax is invalid. */
     public static YamlNode nearest(YamlNode root, String path) {
         YamlNode node = root;

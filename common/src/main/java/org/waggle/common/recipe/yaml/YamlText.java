@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.DumperOptions.FlowStyle;
 import org.yaml.snakeyaml.DumperOptions.ScalarStyle;
@@ -40,6 +41,19 @@ public final class YamlText {
     /** Formats a tree with sorted keys, so that key order does not affect the result. */
     public static String sorted(YamlNode node) {
         return of(values(node, TreeMap::new));
+    }
+
+    /** Returns a value on one line and without quotes, for people to read. */
+    public static String shown(YamlNode value) {
+        if (value instanceof YamlNode.Mapping mapping) {
+            return mapping.values().entrySet().stream()
+                    .map(entry -> entry.getKey() + ": " + shown(entry.getValue()))
+                    .collect(Collectors.joining(", ", "{", "}"));
+        }
+        if (value instanceof YamlNode.Items list) {
+            return list.items().stream().map(YamlText::shown).collect(Collectors.joining(", ", "[", "]"));
+        }
+        return value instanceof YamlNode.Scalar scalar ? scalar.text() : value.shown();
     }
 
     private static Object values(YamlNode node, Supplier<Map<String, Object>> maps) {
