@@ -31,7 +31,7 @@ import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 
 /** Turns the columns of a batch back into arrays, [rows]. Nothing that it returns refers to Arrow's memory. */
-final class BatchReader implements Columns {
+final class BatchReader implements Columns<RuntimeException> {
     private final VectorSchemaRoot root;
     private final int rows;
 
@@ -164,43 +164,43 @@ final class BatchReader implements Columns {
 
     @Override
     public List<Map<String, String>> textMaps(String name) {
-        MapVector map = vector(name, MapVector.class);
-        StructVector entries = (StructVector) map.getDataVector();
-        String[] values = texts((VarCharVector) entries.getChild(MapVector.VALUE_NAME), entries.getValueCount());
-        return maps(map, entries, index -> values[index]);
+        String[] values = entryTexts(name, MapVector.VALUE_NAME);
+        return maps(name, index -> values[index]);
     }
 
     List<Map<String, Attachment>> attachments() {
-        StructVector typed =
-                (StructVector) vector("media_types", MapVector.class).getDataVector();
-        String[] types = texts((VarCharVector) typed.getChild(MapVector.VALUE_NAME), typed.getValueCount());
-        MapVector map = vector("attachments", MapVector.class);
-        StructVector entries = (StructVector) map.getDataVector();
-        VarBinaryVector contents = (VarBinaryVector) entries.getChild(MapVector.VALUE_NAME);
-        return maps(map, entries, index -> new Attachment(types[index], contents.get(index)));
+        String[] types = entryTexts("media_types", MapVector.VALUE_NAME);
+        VarBinaryVector contents = (VarBinaryVector) entries("attachments").getChild(MapVector.VALUE_NAME);
+        return maps("attachments", index -> new Attachment(types[index], contents.get(index)));
     }
 
     List<Map<String, Double>> scoreMaps(String name) {
-        MapVector map = vector(name, MapVector.class);
-        StructVector entries = (StructVector) map.getDataVector();
-        Float8Vector values = (Float8Vector) entries.getChild(MapVector.VALUE_NAME);
-        return maps(map, entries, values::get);
+        Float8Vector values = (Float8Vector) entries(name).getChild(MapVector.VALUE_NAME);
+        return maps(name, values::get);
     }
 
     List<Map<String, double[]>> scoreListMaps(String name) {
-        MapVector map = vector(name, MapVector.class);
-        StructVector entries = (StructVector) map.getDataVector();
-        ListVector lists = (ListVector) entries.getChild(MapVector.VALUE_NAME);
+        ListVector lists = (ListVector) entries(name).getChild(MapVector.VALUE_NAME);
         var data = RaggedVectors.whole(lists.getDataVector().getDataBuffer()).asDoubleBuffer();
-        return maps(map, entries, index -> {
+        return maps(name, index -> {
             double[] values = new double[length(lists, index, data.limit())];
             data.get(lists.getElementStartIndex(index), values);
             return values;
         });
     }
 
-    private <T> List<Map<String, T>> maps(MapVector map, StructVector entries, IntFunction<T> value) {
-        String[] keys = texts((VarCharVector) entries.getChild(MapVector.KEY_NAME), entries.getValueCount());
+    private StructVector entries(String name) {
+        return (StructVector) vector(name, MapVector.class).getDataVector();
+    }
+
+    private String[] entryTexts(String name, String child) {
+        return texts(
+                (VarCharVector) entries(name).getChild(child), entries(name).getValueCount());
+    }
+
+    private <T> List<Map<String, T>> maps(String name, IntFunction<T> value) {
+        MapVector map = vector(name, MapVector.class);
+        String[] keys = entryTexts(name, MapVector.KEY_NAME);
         @SuppressWarnings({"unchecked", "rawtypes"})
         Map<String, T>[] maps = new Map[rows];
         for (int row = 0; row < rows; row++) {

@@ -30,6 +30,7 @@ import org.apache.arrow.vector.types.pojo.Field;
 import org.apache.arrow.vector.types.pojo.FieldType;
 import org.apache.arrow.vector.types.pojo.Schema;
 import org.waggle.common.data.Attachment;
+import org.waggle.common.data.Problem;
 
 /** Turns a list of rows into a batch, one column after the other. Close it, also after a failure. */
 final class BatchWriter<R> implements AutoCloseable {
@@ -118,6 +119,14 @@ final class BatchWriter<R> implements AutoCloseable {
         StructVector entries = addMap(name, maps, field(MapVector.VALUE_NAME, ArrowType.Utf8.INSTANCE));
         RaggedVectors.texts((VarCharVector) entries.getChild(MapVector.VALUE_NAME), values(maps));
         return this;
+    }
+
+    BatchWriter<R> problems(Function<R, Problem> value) {
+        return texts("problem_id", value.andThen(Problem::id))
+                .texts("prompt", value.andThen(Problem::prompt))
+                .texts("chat", row -> value.apply(row).chat().json())
+                .texts("answer", value.andThen(Problem::answer))
+                .textMaps("problem_extra", value.andThen(Problem::extra));
     }
 
     /** Writes attachments as two map columns: name to bytes, and name to media type. */

@@ -26,7 +26,7 @@ import org.waggle.common.data.Rejection;
  *
  * <p>Layout: Arrow IPC streaming format (https://arrow.apache.org/docs/format/Columnar.html), version 5.
  */
-final class ForeignReader implements Columns {
+final class ForeignReader implements Columns<RejectedException> {
     private static final int FRAME_BYTES = 8;
     private static final int CONTINUATION = -1;
 

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.waggle.common.data.Attachment;
-import org.waggle.common.data.Chat;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.GroupId;
@@ -73,11 +72,7 @@ final class GroupColumns {
                 .ints("node", row -> row.group().id().node())
                 .ints("ordinal", row -> row.group().id().ordinal())
                 .ints("size", row -> row.group().size())
-                .texts("problem_id", row -> row.problem().id())
-                .texts("prompt", row -> row.problem().prompt())
-                .texts("chat", row -> row.problem().chat().json())
-                .texts("answer", row -> row.problem().answer())
-                .textMaps("problem_extra", row -> row.problem().extra())
+                .problems(Row::problem)
                 .intLists("prompt_tokens", Row::promptTokens)
                 .longs("policy_version", row -> row.group().policyVersion())
                 .doubles("temperature", row -> row.group().settings().temperature())
@@ -109,7 +104,7 @@ final class GroupColumns {
 
     static List<Group> read(BatchReader reader) {
         int[] sizes = reader.ints("size");
-        List<Problem> problems = problems(reader);
+        List<Problem> problems = reader.problems();
         int[][] prompts = reader.intLists("prompt_tokens");
         List<GroupId> ids = ids(reader);
         long[] versions = reader.longs("policy_version");
@@ -128,7 +123,7 @@ final class GroupColumns {
         return groups;
     }
 
-    private static List<GroupId> ids(BatchReader reader) {
+    static List<GroupId> ids(BatchReader reader) {
         int[] steps = reader.ints("step");
         int[] nodes = reader.ints("node");
         int[] ordinals = reader.ints("ordinal");
@@ -137,19 +132,6 @@ final class GroupColumns {
             ids.add(new GroupId(steps[row], nodes[row], ordinals[row]));
         }
         return ids;
-    }
-
-    private static List<Problem> problems(BatchReader reader) {
-        String[] ids = reader.texts("problem_id");
-        String[] prompts = reader.texts("prompt");
-        String[] chats = reader.texts("chat");
-        String[] answers = reader.texts("answer");
-        List<Map<String, String>> extra = reader.textMaps("problem_extra");
-        List<Problem> problems = new ArrayList<>(reader.rows());
-        for (int row = 0; row < reader.rows(); row++) {
-            problems.add(new Problem(ids[row], prompts[row], new Chat(chats[row]), answers[row], extra.get(row)));
-        }
-        return problems;
     }
 
     private static List<SamplingSettings> settings(BatchReader reader) {

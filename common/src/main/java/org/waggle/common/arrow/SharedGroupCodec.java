@@ -2,9 +2,7 @@ package org.waggle.common.arrow;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalDouble;
-import org.waggle.common.data.Chat;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.RejectedException;
 import org.waggle.common.data.Rejection;
@@ -30,11 +28,7 @@ public final class SharedGroupCodec {
                     .ints("round", SharedGroup::round)
                     .ints("ordinal", SharedGroup::ordinal)
                     .longs("policy_version", SharedGroup::policyVersion)
-                    .texts("problem_id", group -> group.problem().id())
-                    .texts("prompt", group -> group.problem().prompt())
-                    .texts("chat", group -> group.problem().chat().json())
-                    .texts("answer", group -> group.problem().answer())
-                    .textMaps("problem_extra", group -> group.problem().extra())
+                    .problems(SharedGroup::problem)
                     .textLists(
                             "completions",
                             group -> group.completions().stream()
@@ -71,7 +65,7 @@ public final class SharedGroupCodec {
         return ForeignReader.read(ipc, SCHEMA_BYTES, maxGroups, SharedGroupCodec::read);
     }
 
-    private static List<SharedGroup> own(Columns columns) {
+    private static List<SharedGroup> own(BatchReader columns) {
         try {
             return read(columns);
         } catch (RejectedException e) {
@@ -87,12 +81,12 @@ public final class SharedGroupCodec {
         return sums;
     }
 
-    private static List<SharedGroup> read(Columns reader) throws RejectedException {
+    private static <E extends Exception> List<SharedGroup> read(Columns<E> reader) throws E, RejectedException {
         String[] senders = reader.texts("sender");
         int[] rounds = reader.ints("round");
         int[] ordinals = reader.ints("ordinal");
         long[] versions = reader.longs("policy_version");
-        List<Problem> problems = problems(reader);
+        List<Problem> problems = reader.problems();
         List<List<String>> texts = reader.textLists("completions");
         List<List<String>> stops = reader.textLists("stop_reasons");
         float[][] logp = reader.floatLists("logp");
@@ -115,19 +109,6 @@ public final class SharedGroupCodec {
                 texts == stops && texts == sums,
                 Rejection.SCHEMA,
                 "%d completions have %d stop reasons and %d log-probabilities".formatted(texts, stops, sums));
-    }
-
-    private static List<Problem> problems(Columns reader) throws RejectedException {
-        String[] ids = reader.texts("problem_id");
-        String[] prompts = reader.texts("prompt");
-        String[] chats = reader.texts("chat");
-        String[] answers = reader.texts("answer");
-        List<Map<String, String>> extra = reader.textMaps("problem_extra");
-        List<Problem> problems = new ArrayList<>();
-        for (int row = 0; row < reader.rows(); row++) {
-            problems.add(new Problem(ids[row], prompts[row], new Chat(chats[row]), answers[row], extra.get(row)));
-        }
-        return problems;
     }
 
     private static List<SharedCompletion> completions(List<String> texts, List<String> stops, float[] logp) {

@@ -107,9 +107,7 @@ public final class TrainingItemCodec {
     }
 
     private static List<TrainingItem> read(BatchReader reader) {
-        int[] steps = reader.ints("step");
-        int[] nodes = reader.ints("node");
-        int[] ordinals = reader.ints("ordinal");
+        List<GroupId> ids = GroupColumns.ids(reader);
         int[] sizes = reader.ints("sequences");
         double[] weights = reader.doubles("weight");
         double[] labels = reader.doubles("label");
@@ -120,7 +118,7 @@ public final class TrainingItemCodec {
         for (int row = 0; row < reader.rows(); row += Math.max(1, sizes[row])) {
             int end = row + sizes[row];
             items.add(new TrainingItem(
-                    new GroupId(steps[row], nodes[row], ordinals[row]),
+                    ids.get(row),
                     Arrays.copyOfRange(samples, row, end),
                     sequences.subList(row, end),
                     weights[row],
