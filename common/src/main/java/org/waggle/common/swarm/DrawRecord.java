@@ -13,6 +13,7 @@ import org.waggle.common.arrow.ArrowBatch;
 import org.waggle.common.arrow.SharedGroupCodec;
 import org.waggle.common.data.SharedGroup;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.Json;
 import org.waggle.common.storage.JsonLinesLog;
 import org.waggle.common.storage.Storage;
 
@@ -135,7 +136,7 @@ final class DrawRecord implements AutoCloseable {
     }
 
     private void add(Line line) {
-        log.ifPresent(open -> open.append(SwarmJson.line(line)));
+        log.ifPresent(open -> open.append(Json.line(line)));
         remember(line);
     }
 

@@ -132,9 +132,4 @@ public record DrawResult(List<Taken> groups, List<Refused> refused, Cost cost) {
                             .ipc());
         }
     }
-
-    /** Counts validation failures by reason. */
-    SortedMap<Rejection, Integer> rejected() {
-        return receipt(Use.all(0, 0)).rejected();
-    }
 }

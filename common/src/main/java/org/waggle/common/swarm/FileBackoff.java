@@ -1,6 +1,5 @@
 package org.waggle.common.swarm;
 
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -14,9 +13,7 @@ final class FileBackoff {
     void add(long name, int round) {
         until.put(name, round + ROUNDS);
         if (until.size() > SeenSet.MAX_SIZE) {
-            Iterator<Long> oldest = until.keySet().iterator();
-            oldest.next();
-            oldest.remove();
+            until.remove(until.keySet().iterator().next());
         }
     }
 

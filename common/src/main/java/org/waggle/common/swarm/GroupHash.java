@@ -1,9 +1,7 @@
 package org.waggle.common.swarm;
 
-import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import com.google.common.io.ByteArrayDataOutput;
+import com.google.common.io.ByteStreams;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -19,12 +17,12 @@ final class GroupHash {
 
     /** Returns the group's id: the hexadecimal SHA-256 of its signer's key, round, index in the round and content. */
     static String id(PeerKey key, SharedGroup group) {
-        return DigestUtils.sha256Hex(written(out -> {
-            out.write(key.bytes());
-            out.writeInt(group.round());
-            out.writeInt(group.ordinal());
-            out.write(content(group));
-        }));
+        ByteArrayDataOutput out = ByteStreams.newDataOutput();
+        out.write(key.bytes());
+        out.writeInt(group.round());
+        out.writeInt(group.ordinal());
+        out.write(content(group));
+        return DigestUtils.sha256Hex(out.toByteArray());
     }
 
     /** The first 64 bits of an id. */
@@ -47,44 +45,30 @@ final class GroupHash {
     }
 
     private static byte[] content(SharedGroup group) {
-        return written(out -> {
-            Problem problem = group.problem();
-            text(out, problem.id());
-            text(out, problem.prompt());
-            text(out, problem.chat().json());
-            text(out, problem.answer());
-            out.writeInt(problem.extra().size());
-            for (Map.Entry<String, String> entry : problem.extra().entrySet()) {
-                text(out, entry.getKey());
-                text(out, entry.getValue());
-            }
-            out.writeInt(group.completions().size());
-            for (SharedCompletion completion : group.completions()) {
-                text(out, completion.text());
-                text(out, completion.stop().name());
-                // float32, as in the Arrow column.
-                out.writeFloat((float) completion.logp().orElse(Double.NaN));
-            }
-        });
+        ByteArrayDataOutput out = ByteStreams.newDataOutput();
+        Problem problem = group.problem();
+        text(out, problem.id());
+        text(out, problem.prompt());
+        text(out, problem.chat().json());
+        text(out, problem.answer());
+        out.writeInt(problem.extra().size());
+        for (Map.Entry<String, String> entry : problem.extra().entrySet()) {
+            text(out, entry.getKey());
+            text(out, entry.getValue());
+        }
+        out.writeInt(group.completions().size());
+        for (SharedCompletion completion : group.completions()) {
+            text(out, completion.text());
+            text(out, completion.stop().name());
+            // float32, as in the Arrow column.
+            out.writeFloat((float) completion.logp().orElse(Double.NaN));
+        }
+        return out.toByteArray();
     }
 
-    private static void text(DataOutputStream out, String text) throws IOException {
+    private static void text(ByteArrayDataOutput out, String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         out.writeInt(bytes.length);
         out.write(bytes);
-    }
-
-    private static byte[] written(Writing writing) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try {
-            writing.to(new DataOutputStream(bytes));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return bytes.toByteArray();
-    }
-
-    private interface Writing {
-        void to(DataOutputStream out) throws IOException;
     }
 }

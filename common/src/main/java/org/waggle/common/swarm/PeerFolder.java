@@ -150,13 +150,7 @@ public final class PeerFolder implements AutoCloseable {
     public DrawResult draw(int round, Seed seed, int wanted) {
         return recorded(round).orElseGet(() -> {
             DrawResult[] drawn = {DrawResult.NONE};
-            reachable("fetch", () -> {
-                Walk walk = walk(round, seed, wanted);
-                DrawResult result =
-                        new OfferReader(files, validator, history, clock.millis()).readValid(walk.offers(), wanted);
-                drawn[0] = new DrawResult(
-                        result.groups(), result.refused(), result.cost().plus(walk.cost()));
-            });
+            reachable("fetch", () -> drawn[0] = fetched(round, seed, wanted));
             return drawn[0];
         });
     }
@@ -210,13 +204,13 @@ public final class PeerFolder implements AutoCloseable {
                         rules.replay(), round, member.node()));
     }
 
-    private record Walk(List<Offer> offers, DrawResult.Cost cost) {}
-
-    private Walk walk(int round, Seed seed, int wanted) {
+    private DrawResult fetched(int round, Seed seed, int wanted) {
         FolderWalk walk = new FolderWalk(files, rules, clock.millis());
         int enough = (int) Math.min(Integer.MAX_VALUE, Math.max(MIN_OFFERS, 4L * wanted));
         List<Offer> offers = walk.offers(seed, offer -> isWanted(offer, round), enough);
-        return new Walk(offers, new DrawResult.Cost(walk.listings(), walk.names(), 0, 0));
+        DrawResult read = new OfferReader(files, validator, history, clock.millis()).readValid(offers, wanted);
+        DrawResult.Cost listing = new DrawResult.Cost(walk.listings(), walk.names(), 0, 0);
+        return new DrawResult(read.groups(), read.refused(), read.cost().plus(listing));
     }
 
     private boolean isWanted(Offer offer, int round) {

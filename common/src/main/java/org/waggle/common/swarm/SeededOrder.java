@@ -1,12 +1,10 @@
 package org.waggle.common.swarm;
 
-import java.util.Iterator;
-import java.util.NoSuchElementException;
 import java.util.stream.IntStream;
 import org.waggle.common.data.Seed;
 
 /** A seeded permutation of the integers in [0, bound), by a lazy Fisher-Yates shuffle. */
-final class SeededOrder implements Iterator<Integer> {
+final class SeededOrder {
     private final int[] numbers;
     private final Seed seed;
     private int taken;
@@ -16,16 +14,11 @@ final class SeededOrder implements Iterator<Integer> {
         this.seed = seed;
     }
 
-    @Override
-    public boolean hasNext() {
+    boolean hasNext() {
         return taken < numbers.length;
     }
 
-    @Override
-    public Integer next() {
-        if (!hasNext()) {
-            throw new NoSuchElementException();
-        }
+    int next() {
         int other = taken + (int) seed.at(taken).below(numbers.length - taken);
         int number = numbers[other];
         numbers[other] = numbers[taken];

@@ -1,6 +1,5 @@
 package org.waggle.common.swarm;
 
-import java.util.Iterator;
 import java.util.LinkedHashSet;
 
 /** A bounded set of 64-bit hashes, which evicts the oldest entry. */
@@ -13,9 +12,7 @@ final class SeenSet {
     boolean add(long name) {
         boolean isNew = names.add(name);
         if (names.size() > MAX_SIZE) {
-            Iterator<Long> oldest = names.iterator();
-            oldest.next();
-            oldest.remove();
+            names.remove(names.iterator().next());
         }
         return isNew;
     }

@@ -2,7 +2,6 @@ package org.waggle.common.swarm;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
@@ -15,6 +14,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import org.waggle.common.data.RejectedException;
 import org.waggle.common.data.Rejection;
+import org.waggle.common.storage.Json;
 
 /** The swarm's JSON: snake case, with no missing or unknown fields. Untrusted input is parsed with size limits. */
 final class SwarmJson {
@@ -45,15 +45,7 @@ final class SwarmJson {
     }
 
     static byte[] bytes(Object value) {
-        return line(value).getBytes(StandardCharsets.UTF_8);
-    }
-
-    static String line(Object value) {
-        try {
-            return OWN.writeValueAsString(value);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("Cannot write %s as JSON".formatted(value.getClass()), e);
-        }
+        return Json.line(value).getBytes(StandardCharsets.UTF_8);
     }
 
     static <T> T own(byte[] json, Class<T> type) throws IOException {

@@ -33,7 +33,7 @@ class CrowdedFolderTest {
             assertThat(drawn.groups())
                     .hasSize(2)
                     .allSatisfy(taken -> assertThat(taken.source().peer()).isEqualTo(peer(meeting, "bob")));
-            assertThat(drawn.rejected()).isEqualTo(Map.of(Rejection.UNREADABLE, 1));
+            assertThat(TestSwarm.rejected(drawn)).isEqualTo(Map.of(Rejection.UNREADABLE, 1));
             assertThat(drawn.refused()).singleElement().satisfies(refused -> {
                 assertThat(refused.peer()).isEmpty();
                 assertThat(refused.detail()).contains("Permission denied");
@@ -112,7 +112,7 @@ class CrowdedFolderTest {
         Files.writeString(file, "no batch file");
         try (PeerFolder ada = meeting.join("ada")) {
             DrawResult drawn = ada.draw(1, new Seed(1), 9);
-            assertThat(drawn.rejected()).isEqualTo(Map.of(Rejection.ENVELOPE, 1));
+            assertThat(TestSwarm.rejected(drawn)).isEqualTo(Map.of(Rejection.ENVELOPE, 1));
             Files.delete(file);
             Process pipe = new ProcessBuilder("mkfifo", file.toString()).start();
             assertThat(pipe.waitFor()).isZero();

@@ -91,13 +91,13 @@ class HostilePeerTest {
             put(file(groups));
             DrawResult again = ada.draw(2, new Seed(1), 9);
             assertThat(again.groups()).isEmpty();
-            assertThat(again.rejected()).isEqualTo(Map.of(Rejection.REPLAY, 2));
+            assertThat(TestSwarm.rejected(again)).isEqualTo(Map.of(Rejection.REPLAY, 2));
         }
         List<SharedGroup> twice = List.of(groups.get(0), groups.get(0));
         try (PeerFolder bob = meeting.join("bob")) {
             meeting.storage.delete(meeting.swarm());
             put(file(twice));
-            assertThat(bob.draw(1, new Seed(1), 9).rejected()).isEqualTo(Map.of(Rejection.REPLAY, 1));
+            assertThat(TestSwarm.rejected(bob.draw(1, new Seed(1), 9))).isEqualTo(Map.of(Rejection.REPLAY, 1));
         }
     }
 
@@ -234,7 +234,7 @@ class HostilePeerTest {
                 .mapToObj(i -> TestSwarm.completion("7", OptionalDouble.empty()))
                 .toList();
         put(file(List.of(withCompletions(nine), withCompletions(List.of()))));
-        assertThat(draw().rejected()).isEqualTo(Map.of(Rejection.COUNTS, 2));
+        assertThat(TestSwarm.rejected(draw())).isEqualTo(Map.of(Rejection.COUNTS, 2));
     }
 
     @Test
@@ -253,7 +253,7 @@ class HostilePeerTest {
                 withProblem(new Problem("1+1000", "1+1000=", "1002", Map.of())),
                 withProblem(Sums.problem(1_000, 1_000)),
                 withProblem(new Problem("1+1000", "1+1000=", "1001", Map.of("bonus", "1"))))));
-        assertThat(draw().rejected()).isEqualTo(Map.of(Rejection.WRONG, 2, Rejection.HELD_OUT, 1));
+        assertThat(TestSwarm.rejected(draw())).isEqualTo(Map.of(Rejection.WRONG, 2, Rejection.HELD_OUT, 1));
     }
 
     @Test
@@ -322,7 +322,7 @@ class HostilePeerTest {
     private DrawResult assertRefused(Rejection reason) {
         DrawResult drawn = draw();
         assertThat(drawn.groups()).isEmpty();
-        assertThat(drawn.rejected().keySet()).containsExactly(reason);
+        assertThat(TestSwarm.rejected(drawn).keySet()).containsExactly(reason);
         return drawn;
     }
 

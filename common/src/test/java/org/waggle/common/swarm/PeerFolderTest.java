@@ -304,14 +304,14 @@ class PeerFolderTest {
             bob.publish(2, TestSwarm.groups(2, 0, 2));
             DrawResult drawn = ada.draw(1, new Seed(1), 9);
             assertThat(drawn.groups()).hasSize(2);
-            assertThat(drawn.rejected()).isEqualTo(Map.of(Rejection.REPLAY, 2));
+            assertThat(TestSwarm.rejected(drawn)).isEqualTo(Map.of(Rejection.REPLAY, 2));
             ada.settle(1, drawn, DrawResult.Use.all(2, 0));
             bob.publish(3, TestSwarm.groups(3, 0, 2));
         }
         try (PeerFolder again = meeting.join("ada", meeting.meet(), 1)) {
             DrawResult drawn = again.draw(2, new Seed(1), 9);
             assertThat(drawn.groups()).isEmpty();
-            assertThat(drawn.rejected()).isEqualTo(Map.of(Rejection.REPLAY, 2));
+            assertThat(TestSwarm.rejected(drawn)).isEqualTo(Map.of(Rejection.REPLAY, 2));
             assertThat(drawn.refused())
                     .allSatisfy(refused -> assertThat(refused.peer())
                             .isEqualTo(meeting.identity("bob").key().fingerprint()));

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.OptionalDouble;
 import org.apache.hadoop.conf.Configuration;
 import org.waggle.common.data.GroupSummary;
+import org.waggle.common.data.Rejection;
 import org.waggle.common.data.SharedGroup;
 import org.waggle.common.data.SharedGroup.SharedCompletion;
 import org.waggle.common.data.StopReason;
@@ -187,5 +188,10 @@ final class TestSwarm {
             }
         }
         return files;
+    }
+
+    /** Counts a draw's refusals by their reasons. */
+    static Map<Rejection, Integer> rejected(DrawResult drawn) {
+        return drawn.receipt(DrawResult.Use.all(0, 0)).rejected();
     }
 }
