@@ -1,5 +1,6 @@
 package org.waggle.common.architecture;
 
+import com.google.common.primitives.Floats;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -221,11 +222,7 @@ public record Block(
 
         /** Sets the rotary embedding that the script function {@code rope} applies; see {@link Rotary}. */
         public Builder rotary(float[] frequencies, double factor) {
-            rotary = new Rotary(
-                    IntStream.range(0, frequencies.length)
-                            .mapToObj(i -> frequencies[i])
-                            .toList(),
-                    factor);
+            rotary = new Rotary(List.copyOf(Floats.asList(frequencies)), factor);
             return this;
         }
 

@@ -91,6 +91,11 @@ public record TokenTrace(float[] logpSampled, float[] logpPolicy, float[] entrop
 
     /** Number of tokens that count in the loss. */
     public int trainedTokens() {
+        return count(trained);
+    }
+
+    /** Returns the number of tokens that a loss mask keeps. */
+    public static int count(boolean[] trained) {
         int count = 0;
         for (boolean token : trained) {
             count += token ? 1 : 0;

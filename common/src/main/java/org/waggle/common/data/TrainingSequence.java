@@ -54,10 +54,6 @@ public record TrainingSequence(
 
     /** Number of tokens that count in the loss. */
     public int trainedTokens() {
-        int count = 0;
-        for (boolean token : trained) {
-            count += token ? 1 : 0;
-        }
-        return count;
+        return TokenTrace.count(trained);
     }
 }

@@ -1,5 +1,6 @@
 package org.waggle.common.spi;
 
+import org.waggle.common.data.TokenTrace;
 import org.waggle.common.data.ValueTargets;
 
 /**
@@ -33,10 +34,6 @@ public record TokenArrays(
 
     /** Returns the number of unmasked tokens. */
     public int trainedTokens() {
-        int count = 0;
-        for (boolean token : trained) {
-            count += token ? 1 : 0;
-        }
-        return count;
+        return TokenTrace.count(trained);
     }
 }

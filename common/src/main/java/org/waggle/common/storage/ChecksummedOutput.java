@@ -45,11 +45,10 @@ public final class ChecksummedOutput implements Closeable {
 
     /** Writes the remaining bytes of a buffer, and moves its position to its limit. */
     public void write(ByteBuffer source) {
-        Storage.writing(path, () -> {
+        Storage.changing(path, () -> {
             digest.update(source.duplicate());
             bytes += source.remaining();
             copy(source);
-            return bytes;
         });
     }
 
@@ -74,11 +73,10 @@ public final class ChecksummedOutput implements Closeable {
 
     /** Commits the file and returns its size and checksum. */
     public ChecksummedFile finish() {
-        Storage.writing(path, () -> {
+        Storage.changing(path, () -> {
             out.hsync();
             out.close();
             file.settle(place);
-            return path;
         });
         finished = true;
         return new ChecksummedFile(name, bytes, HexFormat.of().formatHex(digest.digest()));
@@ -88,10 +86,7 @@ public final class ChecksummedOutput implements Closeable {
     public void close() {
         if (!finished) {
             finished = true;
-            Storage.writing(path, () -> {
-                file.giveUp(out, place);
-                return path;
-            });
+            Storage.changing(path, () -> file.giveUp(out, place));
         }
     }
 }

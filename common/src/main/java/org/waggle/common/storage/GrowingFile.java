@@ -93,11 +93,10 @@ public final class GrowingFile extends OutputStream {
             waiting.reset();
             parts.append(bytes);
         } else if (stream != null) {
-            Storage.writing(path, () -> {
+            Storage.changing(path, () -> {
                 waiting.writeTo(stream);
                 waiting.reset();
                 stream.hflush();
-                return path;
             });
         }
     }
@@ -112,10 +111,7 @@ public final class GrowingFile extends OutputStream {
         if (open != null) {
             open.merge();
         } else if (stream != null) {
-            Storage.writing(path, () -> {
-                stream.close();
-                return path;
-            });
+            Storage.changing(path, stream::close);
         }
     }
 }

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import org.apache.commons.io.function.IORunnable;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.CommonConfigurationKeysPublic;
 import org.apache.hadoop.fs.FSDataInputStream;
@@ -178,11 +179,7 @@ public final class Storage {
 
     /** Reads a whole file into memory. */
     public byte[] read(Path path) {
-        return reading(path, () -> {
-            try (FSDataInputStream in = fileSystem(path).open(path)) {
-                return in.readAllBytes();
-            }
-        });
+        return read(path, Integer.MAX_VALUE);
     }
 
     /** Reads up to {@code max} bytes from the start of a file. */
@@ -229,20 +226,16 @@ public final class Storage {
 
     /** As {@link #makeFolder(Path)}, but the folder itself has this umask. */
     public void makeFolder(Path folder, Umask umask) {
-        writing(folder, () -> {
+        changing(folder, () -> {
             if (!fileSystem(folder).mkdirs(folder, umask.folder())) {
                 throw new IOException("the folder cannot be created");
             }
-            return folder;
         });
     }
 
     /** Sets the permissions of a file or folder. */
     public void setPermission(Path path, FsPermission permission) {
-        writing(path, () -> {
-            fileSystem(path).setPermission(path, permission);
-            return path;
-        });
+        changing(path, () -> fileSystem(path).setPermission(path, permission));
     }
 
     /** Deletes a file or folder recursively, if it exists. */
@@ -252,21 +245,17 @@ public final class Storage {
 
     /** Copies a file, or a folder to a path that does not exist yet. What only its owner may read stays so. */
     public void copy(Path from, Path to) {
-        writing(to, () -> {
-            new FileCopy(this).copy(from, to);
-            return to;
-        });
+        changing(to, () -> new FileCopy(this).copy(from, to));
     }
 
     /** Moves a file within its file system, replacing any at the target. This is not atomic. */
     public void move(Path from, Path to) {
         delete(to);
-        writing(to, () -> {
+        changing(to, () -> {
             if (!fileSystem(from).rename(from, to)) {
                 throw new IOException(
                         "%s cannot be moved there (check the folder's permissions)".formatted(shown(from)));
             }
-            return to;
         });
     }
 
@@ -307,10 +296,7 @@ public final class Storage {
      * @param writer writes and closes the path it is given, which may be temporary
      */
     public void replaceBy(Path path, FileWriter writer) {
-        writing(path, () -> {
-            new AtomicFile(this, path).replace(writer);
-            return path;
-        });
+        changing(path, () -> new AtomicFile(this, path).replace(writer));
     }
 
     /** Writes one file. */
@@ -371,6 +357,14 @@ public final class Storage {
         } catch (IOException | FSError e) {
             throw new RunException(FailureKind.RESOURCE, "Cannot write " + Term.path(path) + ": " + reason(e), e);
         }
+    }
+
+    /** Like {@link #writing}, for work without a result. */
+    static void changing(Path path, IORunnable work) {
+        writing(path, () -> {
+            work.run();
+            return path;
+        });
     }
 
     static String reason(Throwable e) {

@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.SortedMap;
+import org.apache.commons.io.IOUtils;
 import org.apache.hadoop.fs.FSDataInputStream;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.failure.RunException;
@@ -54,7 +55,7 @@ public final class SafetensorsFile implements Closeable {
         try {
             return new SafetensorsFile(path, in, SafetensorsHeader.read(path, in, length));
         } catch (RuntimeException e) {
-            closeAfter(e, in);
+            IOUtils.closeQuietly(in, e::addSuppressed);
             throw e;
         }
     }
@@ -127,14 +128,6 @@ public final class SafetensorsFile implements Closeable {
             in.close();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        }
-    }
-
-    private static void closeAfter(RuntimeException failure, FSDataInputStream in) {
-        try {
-            in.close();
-        } catch (IOException e) {
-            failure.addSuppressed(e);
         }
     }
 }
