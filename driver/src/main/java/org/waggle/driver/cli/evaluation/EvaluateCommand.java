@@ -6,7 +6,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.checkpoint.CheckpointStore;
@@ -65,7 +64,7 @@ import picocli.CommandLine.Spec;
             "  waggle evaluate --ranked answers.jsonl --reward math",
             "  waggle evaluate --fool --reward math --task tasks/sums.yaml"
         })
-public final class EvaluateCommand implements Callable<Integer> {
+public final class EvaluateCommand implements Runnable {
     @Mixin
     private RecipeOptions recipes = new RecipeOptions();
 
@@ -116,18 +115,20 @@ public final class EvaluateCommand implements Callable<Integer> {
     private CommandSpec command;
 
     @Override
-    public Integer call() {
+    public void run() {
         requireTaskForItsOptions();
         try (LazySpark lazy = spark.lazily("evaluate")) {
             if (measuresReward()) {
-                return measureReward(lazy);
+                measureReward(lazy);
+            } else if (task.isGiven()) {
+                measureOnTask(source(), lazy);
+            } else {
+                measureByRecipe(source(), lazy);
             }
-            String source = source();
-            return task.isGiven() ? measureOnTask(source, lazy) : measureByRecipe(source, lazy);
         }
     }
 
-    private int measureByRecipe(String source, LazySpark lazy) {
+    private void measureByRecipe(String source, LazySpark lazy) {
         RunFolders folders = new RunFolders(spark.storage());
         Recipe read = judged(source, folders, recipe(source, folders, lazy));
         Model model = choice.readFor(read, spark.storage(), source);
@@ -149,12 +150,11 @@ public final class EvaluateCommand implements Callable<Integer> {
         if (measured.isEmpty() && read.evaluators().isEmpty()) {
             throw RunException.input("Cannot evaluate %s: no row is held out (set task.held-out)", source);
         }
-        return print(measured);
+        print(measured);
     }
 
-    private int print(SortedMap<String, Measurement> measured) {
+    private void print(SortedMap<String, Measurement> measured) {
         System.out.print(task.json() ? Measurements.json(measured) : Measurements.table(measured));
-        return 0;
     }
 
     private Optional<ModelLoss> lossOfRun(String source, RunFolders folders, Recipe read) {
@@ -187,7 +187,7 @@ public final class EvaluateCommand implements Callable<Integer> {
                 .findFirst();
     }
 
-    private int measureReward(LazySpark lazy) {
+    private void measureReward(LazySpark lazy) {
         RewardEvaluation evaluation = new RewardEvaluation(
                 command.commandLine().getParseResult(),
                 task,
@@ -199,7 +199,6 @@ public final class EvaluateCommand implements Callable<Integer> {
         System.out.print(pluginMeasurement()
                 .map(measurement -> measurement.measure(evaluation))
                 .orElseGet(() -> evaluation.ranked(Set.of(), List.of())));
-        return 0;
     }
 
     private Recipe judged(String source, RunFolders folders, Recipe read) {
@@ -233,7 +232,7 @@ public final class EvaluateCommand implements Callable<Integer> {
         return source;
     }
 
-    private int measureOnTask(String source, LazySpark lazy) {
+    private void measureOnTask(String source, LazySpark lazy) {
         if (recipe != null) {
             throw RunException.input("Invalid command: evaluate takes --recipe or --task (exactly one)");
         }
@@ -252,7 +251,7 @@ public final class EvaluateCommand implements Callable<Integer> {
         SortedMap<String, Measurement> measured = new TreeMap<>();
         Evaluation.run(lazy.context(), inputs, subject, System.err::println, StopSignal.never())
                 .forEach((name, value) -> measured.put(name.substring(FlagRecipe.EVALUATOR.length() + 1), value));
-        return print(measured);
+        print(measured);
     }
 
     /** Returns the run's dataset snapshot, if the recipe's task is the same as the run's. */

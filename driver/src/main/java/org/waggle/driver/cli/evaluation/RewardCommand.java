@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.ScoredGroup;
@@ -42,7 +41,7 @@ import picocli.CommandLine.Parameters;
             "with any remark of a reward or judge."
         },
         footer = {"", "Example:", "  echo '{\"completion\": \"46\", \"answer\": \"46\"}' | waggle reward exact-match"})
-public final class RewardCommand implements Callable<Integer> {
+public final class RewardCommand implements Runnable {
     private static final String COMPLETION = "completion";
 
     @Mixin
@@ -72,7 +71,7 @@ public final class RewardCommand implements Callable<Integer> {
     private long seed;
 
     @Override
-    public Integer call() {
+    public void run() {
         RewardRecipe recipe = new YamlArgument(spec).read("SPEC", RecipeOptions.parts()::rewards);
         try (LazySpark lazy = spark.lazily("reward")) {
             judge(
@@ -80,7 +79,6 @@ public final class RewardCommand implements Callable<Integer> {
                             ? lazy.withTablesInProcess(recipe, Optional.empty(), spark.storage())
                             : recipe);
         }
-        return 0;
     }
 
     private void judge(RewardRecipe recipe) {

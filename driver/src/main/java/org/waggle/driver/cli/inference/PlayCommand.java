@@ -1,7 +1,6 @@
 package org.waggle.driver.cli.inference;
 
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.waggle.common.episode.Trajectory;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Environment;
@@ -37,7 +36,7 @@ import picocli.CommandLine.Parameters;
             "  waggle play runs/agent --held-out --problem 3",
             "  waggle play agent.yaml --prompt 'Who is 7?' --action 'lookup(id=7)'"
         })
-public final class PlayCommand implements Callable<Integer> {
+public final class PlayCommand implements Runnable {
     @Mixin
     private RecipeOptions recipes = new RecipeOptions();
 
@@ -61,7 +60,7 @@ public final class PlayCommand implements Callable<Integer> {
     private boolean expert;
 
     @Override
-    public Integer call() {
+    public void run() {
         try (LazySpark lazy = spark.lazily("play")) {
             PlayedRecipe played =
                     PlayedRecipe.read(source, recipes, spark.resolutionContext().scanningWith(lazy.scans()));
@@ -76,7 +75,6 @@ public final class PlayCommand implements Callable<Integer> {
                     .lines(episode, chosen, named.recipe().engine().componentTimeoutSeconds())
                     .forEach(System.out::println);
         }
-        return 0;
     }
 
     private record Bound(Environment environment, PlayedRewards rewards) {}

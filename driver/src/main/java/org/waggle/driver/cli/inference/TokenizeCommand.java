@@ -3,7 +3,6 @@ package org.waggle.driver.cli.inference;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Arrays;
-import java.util.concurrent.Callable;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.driver.cli.option.ModelOptions;
@@ -36,20 +35,19 @@ import picocli.CommandLine.Mixin;
             "  echo '{\"messages\": [{\"role\": \"user\", \"content\": \"Hi\"}]}' |",
             "    waggle tokenize --model path/to/model"
         })
-public final class TokenizeCommand implements Callable<Integer> {
+public final class TokenizeCommand implements Runnable {
     private static final String MESSAGES = "messages";
 
     @Mixin
     private RequiredModelOption named = new RequiredModelOption();
 
     @Override
-    public Integer call() {
+    public void run() {
         RunFolders folders = Storages.folders();
         ModelFolder folder = folders.modelFolder(named.source(), ModelChoice.NEWEST);
         ModelSource.resolve(folder.storage(), named.source()).cacheHints().forEach(ModelOptions::printHint);
         Prompts prompts = TokenizerCache.prompts(folder.tokenizer(), new PromptRecipe.Plain());
         JsonLine.each(System.in, line -> System.out.println(tokenized(line, prompts)));
-        return 0;
     }
 
     private static ObjectNode tokenized(JsonLine line, Prompts prompts) {

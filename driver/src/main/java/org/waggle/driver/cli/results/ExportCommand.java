@@ -1,6 +1,5 @@
 package org.waggle.driver.cli.results;
 
-import java.util.concurrent.Callable;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.WarningKind;
@@ -26,7 +25,7 @@ import picocli.CommandLine.Parameters;
             "its base model."
         },
         footer = {"", "Example: waggle export runs/smollm2-dpo --out models/smollm2-dpo"})
-public final class ExportCommand implements Callable<Integer> {
+public final class ExportCommand implements Runnable {
     @Parameters(
             index = "0",
             paramLabel = "RUN|DIR",
@@ -50,7 +49,7 @@ public final class ExportCommand implements Callable<Integer> {
     private ModelOptions choice = new ModelOptions();
 
     @Override
-    public Integer call() {
+    public void run() {
         Storage storage = Storages.open();
         Path folder = storage.qualified(out);
         ModelExport.Contents contents = adapterOnly ? ModelExport.Contents.ADAPTER_ONLY : ModelExport.Contents.MERGED;
@@ -66,6 +65,5 @@ public final class ExportCommand implements Callable<Integer> {
                             "this reward model is trained at the token that ends the completion; in transformers, remove what the chat template appends after that token"));
         }
         System.out.println(Storage.shown(folder));
-        return 0;
     }
 }

@@ -2,7 +2,6 @@ package org.waggle.driver.cli.results;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.cli.option.Storages;
@@ -18,7 +17,7 @@ import picocli.CommandLine.Parameters;
             "Generates report.html in a run folder, or in a folder of runs.",
             "The runs may still be in progress."
         })
-public final class ReportCommand implements Callable<Integer> {
+public final class ReportCommand implements Runnable {
     @Parameters(index = "0", paramLabel = "RUN", description = "Run folder, or a folder of runs.")
     private String run = "";
 
@@ -30,15 +29,14 @@ public final class ReportCommand implements Callable<Integer> {
     private List<String> compared = new ArrayList<>();
 
     @Override
-    public Integer call() {
+    public void run() {
         Storage storage = Storages.open();
         if (!Storages.folders().isRun(run) || !compared.isEmpty()) {
             System.out.println(Storage.shown(new FolderPage(storage, storage.qualified(run)).write(compared)));
-            return 0;
+            return;
         }
         RunFolder folder = Storages.folders().open(run);
         Reports.write(storage, folder, Reports.lines(storage, folder));
         System.out.println(Storage.shown(folder.report()));
-        return 0;
     }
 }

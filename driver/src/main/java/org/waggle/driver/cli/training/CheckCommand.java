@@ -3,7 +3,6 @@ package org.waggle.driver.cli.training;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalInt;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.failure.RunException;
 import org.waggle.driver.cli.dryrun.DataCheck;
@@ -24,7 +23,7 @@ import picocli.CommandLine.Parameters;
             "in memory. Then prints the recipe with all defaults and with secrets masked,",
             "how each auto value was resolved, and the training plan."
         })
-public final class CheckCommand implements Callable<Integer> {
+public final class CheckCommand implements Runnable {
     @Mixin
     private RecipeOptions recipes = new RecipeOptions();
 
@@ -69,7 +68,7 @@ public final class CheckCommand implements Callable<Integer> {
     private boolean allRows;
 
     @Override
-    public Integer call() {
+    public void run() {
         if (recipe == null && !parts.areGiven()) {
             throw RunException.input("Invalid command: check takes a RECIPE, or --model, --data and --reward");
         }
@@ -90,6 +89,5 @@ public final class CheckCommand implements Callable<Integer> {
                                 episodes == null ? OptionalInt.empty() : OptionalInt.of(episodes),
                                 // Which examples come first depends on all rows.
                                 allRows || examplesFile != null ? DataCheck.Extent.ALL_ROWS : DataCheck.Extent.SAMPLE));
-        return 0;
     }
 }

@@ -2,7 +2,6 @@ package org.waggle.driver.cli.training;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.spark.api.java.JavaSparkContext;
@@ -33,7 +32,7 @@ import picocli.CommandLine.Parameters;
             "resume."
         },
         footer = {"", "Example: waggle compare recipes/arms/arithmetic.yaml"})
-public final class CompareCommand implements Callable<Integer> {
+public final class CompareCommand implements Runnable {
     @Mixin
     private RecipeOptions recipes = new RecipeOptions();
 
@@ -50,7 +49,7 @@ public final class CompareCommand implements Callable<Integer> {
     private @Nullable String run;
 
     @Override
-    public Integer call() {
+    public void run() {
         if (recipes.seed().isPresent()) {
             throw RunException.input("Invalid command: compare takes its seeds from %s (omit --seed)", arms);
         }
@@ -66,7 +65,6 @@ public final class CompareCommand implements Callable<Integer> {
                 notice.finished();
             }
         }
-        return 0;
     }
 
     private String again() {

@@ -1,6 +1,5 @@
 package org.waggle.driver.cli.training;
 
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.recipe.catalog.MethodReference;
 import org.waggle.driver.train.phase.PhasePlugin;
@@ -17,7 +16,7 @@ import picocli.CommandLine.Parameters;
             "The most common methods come first. Experimental ones implement a single paper."
         },
         footer = {"", "Examples:", "  waggle methods", "  waggle methods dapo", "  waggle methods par"})
-public final class MethodsCommand implements Callable<Integer> {
+public final class MethodsCommand implements Runnable {
     @Parameters(
             index = "0",
             arity = "0..1",
@@ -28,9 +27,8 @@ public final class MethodsCommand implements Callable<Integer> {
     private @Nullable String name;
 
     @Override
-    public Integer call() {
+    public void run() {
         MethodReference reference = new MethodReference(PhasePlugin.components());
         System.out.print(name == null ? reference.list() : reference.page(name));
-        return 0;
     }
 }

@@ -1,7 +1,6 @@
 package org.waggle.driver.cli.training;
 
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import org.waggle.common.swarm.Identity;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -16,14 +15,13 @@ import picocli.CommandLine.Parameters;
             "key: do not share it."
         },
         footer = {"", "Example:", "  waggle swarm-key ~/.waggle/identity.pem >> trusted-keys.txt"})
-public final class SwarmKeyCommand implements Callable<Integer> {
+public final class SwarmKeyCommand implements Runnable {
     @Parameters(paramLabel = "FILE", description = "Identity file, as set in the recipe's exchange.identity.")
     private Path file = Path.of("");
 
     @Override
-    public Integer call() {
+    public void run() {
         Identity identity = Identity.in(file);
         System.out.println(identity.key().hex() + "  # " + identity.key().fingerprint());
-        return 0;
     }
 }

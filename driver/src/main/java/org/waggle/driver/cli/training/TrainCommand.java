@@ -3,7 +3,6 @@ package org.waggle.driver.cli.training;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.checkpoint.RunFolder;
@@ -40,7 +39,7 @@ import picocli.CommandLine.Parameters;
             "  waggle train my.yaml --remote sc://localhost:15002",
             "  waggle train recipes/arithmetic-grpo.yaml --resume auto"
         })
-public final class TrainCommand implements Callable<Integer> {
+public final class TrainCommand implements Runnable {
     private static final String AUTO = "auto";
 
     @Mixin
@@ -76,9 +75,8 @@ public final class TrainCommand implements Callable<Integer> {
     private GraceOption grace = new GraceOption();
 
     @Override
-    public Integer call() {
+    public void run() {
         resumed().ifPresentOrElse(this::resume, () -> start(recipe));
-        return 0;
     }
 
     /**

@@ -42,6 +42,6 @@ class SettingOptionsTest {
     void aResumedRunTakesNoSettings() {
         TrainCommand train = CommandLine.populateCommand(new TrainCommand(), "--resume", "runs/a", "--batch-size", "3");
 
-        assertThatThrownBy(train::call).hasMessageContaining("settings other than --steps");
+        assertThatThrownBy(train::run).hasMessageContaining("settings other than --steps");
     }
 }
