@@ -29,12 +29,8 @@ record Plots(RunMetrics run) {
 
     private static final String REFUSED = "exchange/rejected/";
     private static final String DROPPED = "reward/dropped";
-    private static final Plot LOSS = new Plot(
-            "Loss",
-            "loss",
-            Range.VALUES,
-            1,
-            ImmutableMap.of("loss", "loss", MetricsLine.VALIDATION_LOSS, "validation loss"));
+    private static final Plot LOSS =
+            values("Loss", "loss", ImmutableMap.of("loss", "loss", MetricsLine.VALIDATION_LOSS, "validation loss"));
 
     /** Matches validation metrics, which are plotted in the charts of their phase's training metrics. */
     private static final Pattern VALIDATION = Pattern.compile("eval/([^/]+|(final|set|rewards|logps|labels)/.*)");
@@ -48,7 +44,7 @@ record Plots(RunMetrics run) {
      * @param whole the whole run's metrics, whose evaluation just before the phase is the baseline
      */
     String main(RunMetrics whole) {
-        Plot first = hasRewards() ? new Plot("Reward", "reward (band: ± 1 std)", Range.VALUES, 1, rewards()) : LOSS;
+        Plot first = hasRewards() ? values("Reward", "reward (band: ± 1 std)", rewards()) : LOSS;
         int before = run.lines().get(0).step() - 1;
         RunMetrics evaluated = new RunMetrics(Stream.concat(
                         whole.lines().stream().filter(line -> line.step() == before), run.lines().stream())
@@ -57,7 +53,7 @@ record Plots(RunMetrics run) {
                 + (run.metrics("eval/").isEmpty() ? "" : new Plots(evaluated).heldOut())
                 + figures(Stream.of(
                         values("Completion length", "tokens, mean", "completions/mean_length"),
-                        new Plot("Turns and tool calls", "per episode, mean", Range.VALUES, 1, episodes()),
+                        values("Turns and tool calls", "per episode, mean", episodes()),
                         shares(
                                 "Preference accuracy",
                                 "share of pairs",
@@ -78,7 +74,7 @@ record Plots(RunMetrics run) {
                         graded,
                         Stream.of(
                                 new Plot("Held-out accuracy", "pass@1 (bars: ± 1 s.e.)", Range.SHARE, 1, accuracies())),
-                        Stream.of(new Plot("Validation loss by set", "loss", Range.VALUES, 1, setLosses())),
+                        Stream.of(values("Validation loss by set", "loss", setLosses())),
                         drift(Drift.PERPLEXITY, "Perplexity", "under the initial model"),
                         drift(Drift.KL, "KL from the initial model", "nats per completion"))
                 .flatMap(plots -> plots));
@@ -129,24 +125,17 @@ record Plots(RunMetrics run) {
 
     private Stream<Plot> learning() {
         return Stream.of(
-                new Plot(
+                values(
                         "Dropped completions",
                         "completions whose reward failed",
-                        Range.VALUES,
-                        1,
                         isEverPositive(DROPPED) ? Map.of(DROPPED, "dropped") : Map.of()),
                 values("Reward of own and external groups", "reward", "exchange/training_reward"),
                 shares("Requested external groups found", "share", Map.of("exchange/filled", "found")),
-                new Plot("Rejected external groups", "groups", Range.VALUES, 1, refused()),
+                values("Rejected external groups", "groups", refused()),
                 values("Log-probability of external tokens", "nats per token", "exchange/external_logp"),
                 shares("Episodes cut off by a limit", "share", Map.of("episodes/truncated", "cut off")),
                 shares("Token accuracy", "share of tokens", withValidation("mean_token_accuracy", "accuracy")),
-                new Plot(
-                        "Reward margin",
-                        "chosen - rejected",
-                        Range.VALUES,
-                        1,
-                        withValidation("rewards/margins", "margin")),
+                values("Reward margin", "chosen - rejected", withValidation("rewards/margins", "margin")),
                 values("Entropy", "nats per token", "entropy"),
                 shares(
                         "Completions truncated at max-tokens",
@@ -160,11 +149,9 @@ record Plots(RunMetrics run) {
                 values("Gradient norm", "global L2 norm", "grad_norm"),
                 LOSS,
                 values("Learning rate", "learning rate", "lr"),
-                new Plot(
+                values(
                         "Clipped ratios",
                         "share of tokens",
-                        Range.VALUES,
-                        1,
                         ImmutableMap.of("clip_ratio/low_mean", "low", "clip_ratio/high_mean", "high")),
                 shares(
                         "Learning signal",
@@ -264,7 +251,11 @@ record Plots(RunMetrics run) {
     }
 
     private static Plot values(String title, String unit, String metric) {
-        return new Plot(title, unit, Range.VALUES, 1, Map.of(metric, title.toLowerCase(Locale.ROOT)));
+        return values(title, unit, Map.of(metric, title.toLowerCase(Locale.ROOT)));
+    }
+
+    private static Plot values(String title, String unit, Map<String, String> labels) {
+        return new Plot(title, unit, Range.VALUES, 1, labels);
     }
 
     private static Plot shares(String title, String unit, Map<String, String> labels) {

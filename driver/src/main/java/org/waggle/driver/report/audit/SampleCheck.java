@@ -1,5 +1,6 @@
 package org.waggle.driver.report.audit;
 
+import com.google.common.collect.Sets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -68,14 +69,8 @@ final class SampleCheck {
         Set<Consumption> written = entries.stream()
                 .map(entry -> new Consumption(entry.node(), entry.group(), entry.update()))
                 .collect(Collectors.toCollection(TreeSet::new));
-        without(said, written).forEach(one -> add(step, "the ledger lacks " + one));
-        without(written, said).forEach(one -> add(step, "no sample matches the ledger entry: " + one));
-    }
-
-    private static Set<Consumption> without(Set<Consumption> all, Set<Consumption> others) {
-        Set<Consumption> rest = new TreeSet<>(all);
-        rest.removeAll(others);
-        return rest;
+        Sets.difference(said, written).forEach(one -> add(step, "the ledger lacks " + one));
+        Sets.difference(written, said).forEach(one -> add(step, "no sample matches the ledger entry: " + one));
     }
 
     private void add(int step, String what) {

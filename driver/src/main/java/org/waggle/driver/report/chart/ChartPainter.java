@@ -8,7 +8,7 @@ import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import org.waggle.driver.observe.metrics.NumberText;
 
-/** Turns charts into HTML figures with inline SVG. Needs {@link ChartStyle#css} on the page, nothing else. */
+/** Turns charts into HTML figures with inline SVG. Needs the style sheet of a {@link Page}, nothing else. */
 public final class ChartPainter {
     private static final int COLOURS = 6;
 
@@ -18,14 +18,7 @@ public final class ChartPainter {
     public static String lines(Chart chart) {
         List<ChartSeries> series =
                 chart.series().stream().map(Downsampling::thin).toList();
-        Frame frame = frame(chart, series);
-        Svg svg = new Svg();
-        frame.draw(svg, chart);
-        for (int index = 0; index < series.size(); index++) {
-            new Curve(frame, series.get(index), colour(index)).draw(svg);
-        }
-        frame.tips(svg, xValues(series), index -> tip(chart, series, xValues(series)[index]));
-        return figure(chart, svg.close(), "line");
+        return figure(chart, svg(chart, series, series, ""), "line");
     }
 
     /** Renders a stacked area chart, with the first series at the bottom. All series must share their x values. */
@@ -40,15 +33,20 @@ public final class ChartPainter {
             areas.add(new ChartSeries(part.label(), ChartSeries.Style.LINE, part.x(), ceiling, floor, ceiling));
             floor = ceiling;
         }
-        Frame frame = frame(chart, areas);
+        return figure(chart, svg(chart, areas, parts, "area "), "area");
+    }
+
+    /** Draws the curves, with tooltips that show the series {@code values}. */
+    private static String svg(Chart chart, List<ChartSeries> curves, List<ChartSeries> values, String stylePrefix) {
+        Frame frame = frame(chart, curves);
         Svg svg = new Svg();
         frame.draw(svg, chart);
-        for (int index = 0; index < areas.size(); index++) {
-            new Curve(frame, areas.get(index), "area " + colour(index)).draw(svg);
+        for (int index = 0; index < curves.size(); index++) {
+            new Curve(frame, curves.get(index), stylePrefix + colour(index)).draw(svg);
         }
-        double[] places = xValues(areas);
-        frame.tips(svg, places, index -> tip(chart, parts, places[index]));
-        return figure(chart, svg.close(), "area");
+        double[] places = xValues(curves);
+        frame.tips(svg, places, index -> tip(chart, values, places[index]));
+        return svg.close();
     }
 
     private static Frame frame(Chart chart, List<ChartSeries> series) {

@@ -1,5 +1,7 @@
 package org.waggle.driver.report.chart;
 
+import org.waggle.common.storage.JarText;
+
 /** Builds self-contained HTML pages, without scripts or external fonts and images. They are also well-formed XML. */
 public final class Page {
     private Page() {}
@@ -25,7 +27,7 @@ public final class Page {
             <body>
             %s</body>
             </html>
-            """.formatted(Markup.escape(title), ChartStyle.css(), body);
+            """.formatted(Markup.escape(title), JarText.of(Page.class, "style.css"), body);
     }
 
     /** Renders a collapsed block of preformatted text. */

@@ -1,7 +1,5 @@
 package org.waggle.driver.report.compare;
 
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ToDoubleFunction;
@@ -60,16 +58,14 @@ public record ArmSummary(String arm, List<ArmResult> results, Optional<Mean> dif
                 .max()
                 .orElse(0);
         double last = results.stream().mapToDouble(ArmResult::samples).min().orElse(0);
-        double[] places = results.stream()
+        return results.stream()
                 .flatMap(run -> run.curve().stream())
                 .mapToDouble(ArmResult.Point::samples)
                 .filter(samples -> samples >= first && samples <= last)
                 .sorted()
                 .distinct()
-                .toArray();
-        List<CurvePoint> curve = new ArrayList<>();
-        Arrays.stream(places).forEach(place -> curve.add(new CurvePoint(place, mean(run -> value(run, place)))));
-        return curve;
+                .mapToObj(place -> new CurvePoint(place, mean(run -> value(run, place))))
+                .toList();
     }
 
     private Mean mean(ToDoubleFunction<ArmResult> value) {
