@@ -3,6 +3,7 @@ package org.waggle.driver.run;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.slf4j.Logger;
@@ -63,13 +64,8 @@ public record RunSetup(JavaSparkContext spark, Recipe recipe, String yaml, Log l
         return of(root, folder -> Datasets.arrived(spark, recipe, model, folder.data(), increment, log), minProblems);
     }
 
-    /** Writes the run's data before the recipe's datasets are opened, and returns the number of problems. */
-    @FunctionalInterface
-    private interface DataMaking {
-        long problems(RunFolder folder);
-    }
-
-    private Optional<RunFolder> of(Path root, DataMaking data, int minProblems) {
+    /** {@code data} writes the run's data before the recipe's datasets are opened, and counts the problems. */
+    private Optional<RunFolder> of(Path root, ToLongFunction<RunFolder> data, int minProblems) {
         Storage storage = HadoopSettings.storage(spark);
         Components.all(recipe, Component.class).forEach(Component::checkSetup);
         Recipe prepared = new ClusterResources(spark).prepare(recipe);
@@ -81,7 +77,7 @@ public record RunSetup(JavaSparkContext spark, Recipe recipe, String yaml, Log l
         new RunResources(spark, folder).requireFolders(recipe);
         deleteData(storage, folder);
         if (!new RunSetup(spark, prepared, yaml, log)
-                .isMade(storage, folder, () -> data.problems(folder), minProblems)) {
+                .isMade(storage, folder, () -> data.applyAsLong(folder), minProblems)) {
             return Optional.empty();
         }
         storage.delete(folder.code());

@@ -5,6 +5,7 @@ import static org.waggle.driver.cli.doctor.Finding.ok;
 import static org.waggle.driver.cli.doctor.Finding.warning;
 
 import java.util.List;
+import java.util.function.Function;
 import org.waggle.common.storage.ExclusiveCreate;
 import org.waggle.driver.spark.ConfiguredCluster;
 import org.waggle.driver.spark.TaskGpus;
@@ -19,8 +20,8 @@ interface ClusterCheck {
     List<ClusterCheck> ALL = List.of(
             ClusterCheck::present,
             ClusterCheck::java,
-            ClusterCheck::spark,
-            ClusterCheck::arrow,
+            sameAsDriver("spark", machine -> machine.versions().spark(), "use one Spark version everywhere"),
+            sameAsDriver("arrow", Machine::arrow, "use Spark's own Arrow everywhere"),
             ClusterCheck::libtorch,
             ClusterCheck::kernels,
             ClusterCheck::gpus,
@@ -69,27 +70,14 @@ interface ClusterCheck {
                                 .formatted(machine.versions().requiredJava())));
     }
 
-    private static List<Finding> spark(Cluster cluster) {
-        String wanted = cluster.driver().versions().spark();
-        return cluster.everywhere(
-                (location, machine) -> machine.versions().spark().equals(wanted)
-                        ? ok("spark", location, machine.versions().spark())
-                        : failed(
-                                "spark",
-                                location,
-                                machine.versions().spark(),
-                                "use one Spark version everywhere; the driver has " + wanted));
-    }
-
-    private static List<Finding> arrow(Cluster cluster) {
-        String wanted = cluster.driver().arrow();
-        return cluster.everywhere((location, machine) -> machine.arrow().equals(wanted)
-                ? ok("arrow", location, machine.arrow())
-                : failed(
-                        "arrow",
-                        location,
-                        machine.arrow(),
-                        "use Spark's own Arrow everywhere; the driver has " + wanted));
+    private static ClusterCheck sameAsDriver(String subject, Function<Machine, String> version, String remedy) {
+        return cluster -> cluster.everywhere((location, machine) -> {
+            String found = version.apply(machine);
+            String wanted = version.apply(cluster.driver());
+            return found.equals(wanted)
+                    ? ok(subject, location, found)
+                    : failed(subject, location, found, remedy + "; the driver has " + wanted);
+        });
     }
 
     private static List<Finding> libtorch(Cluster cluster) {

@@ -2,7 +2,6 @@ package org.waggle.driver.cli.doctor;
 
 import java.io.Serializable;
 import java.util.List;
-import java.util.Locale;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -14,6 +13,7 @@ import org.apache.spark.SparkException;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.data.Precision;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.Names;
 import org.waggle.driver.spark.EveryExecutor;
 import org.waggle.driver.spark.EveryExecutor.Answer;
 import org.waggle.driver.spark.SparkSessions;
@@ -102,8 +102,7 @@ final class DeviceTests {
     private static List<Tested> on(OptionalInt gpu) {
         String name = gpu.isPresent() ? "GPU " + gpu.getAsInt() : "CPU";
         return Stream.of(Precision.values())
-                .map(precision -> new Tested(
-                        name + ", " + precision.name().toLowerCase(Locale.ROOT), SelfTest.on(gpu, precision)))
+                .map(precision -> new Tested(name + ", " + Names.of(precision), SelfTest.on(gpu, precision)))
                 .toList();
     }
 

@@ -124,15 +124,14 @@ public final class RunPlan {
     }
 
     private static List<String> model(Recipe recipe, ModelSpec spec) {
-        List<String> lines = new ArrayList<>();
-        lines.add("model         %s: %s".formatted(spec.name(), ModelSpec.size(List.of(spec))));
-        lines.add("lanes         %d of %d threads for gradients, %d of %d for rollouts"
-                .formatted(
-                        recipe.engine().lanes(),
-                        recipe.engine().threadsPerLane(),
-                        recipe.engine().rolloutLanes(),
-                        recipe.engine().threadsPerRolloutLane()));
-        return lines;
+        return List.of(
+                "model         %s: %s".formatted(spec.name(), ModelSpec.size(List.of(spec))),
+                "lanes         %d of %d threads for gradients, %d of %d for rollouts"
+                        .formatted(
+                                recipe.engine().lanes(),
+                                recipe.engine().threadsPerLane(),
+                                recipe.engine().rolloutLanes(),
+                                recipe.engine().threadsPerRolloutLane()));
     }
 
     /** Formats the run's total number of completions; empty if an allocator decides it during training. */

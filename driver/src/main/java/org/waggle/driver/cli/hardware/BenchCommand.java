@@ -2,7 +2,6 @@ package org.waggle.driver.cli.hardware;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.UUID;
@@ -14,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Precision;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.Names;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.JarText;
 import org.waggle.common.storage.Storage;
@@ -179,7 +179,7 @@ public final class BenchCommand implements Callable<Integer> {
             SelfTest test = SelfTest.on(gpu, precision);
             System.out.printf(
                     "%s self-test: %s%s%n",
-                    name(precision), test.summary(), test.passed() ? "" : " (" + test.remedy() + ")");
+                    Names.of(precision), test.summary(), test.passed() ? "" : " (" + test.remedy() + ")");
             results.add(precision, test, ModelOutcome.on(gpu, precision));
             save.run();
         }
@@ -190,7 +190,7 @@ public final class BenchCommand implements Callable<Integer> {
                     results.add(row);
                 });
             } catch (RuntimeException e) {
-                String failure = "%s timings: %s".formatted(name(precision), CudaErrors.reason(e));
+                String failure = "%s timings: %s".formatted(Names.of(precision), CudaErrors.reason(e));
                 System.out.println(failure);
                 results.fail(failure);
             }
@@ -198,10 +198,6 @@ public final class BenchCommand implements Callable<Integer> {
         }
         System.out.println("Wrote " + file);
         return results.passed() ? 0 : FailureKind.RESOURCE.exitCode();
-    }
-
-    private static String name(Precision precision) {
-        return precision.name().toLowerCase(Locale.ROOT);
     }
 
     private static void printDevice(OptionalInt gpu) {

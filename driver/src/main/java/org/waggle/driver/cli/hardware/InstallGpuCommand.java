@@ -56,7 +56,7 @@ public final class InstallGpuCommand implements Runnable {
     public void run() {
         CudaBuild build = build();
         GpuCache cache = GpuCache.current();
-        try (Staging staging = Staging.in(cache, InstallGpuCommand::print)) {
+        try (Staging staging = Staging.in(cache, System.out::println)) {
             Runnable hook = () -> stop(staging);
             ShutdownHookManager.get().addShutdownHook(hook, 0);
             try {
@@ -78,10 +78,6 @@ public final class InstallGpuCommand implements Runnable {
     private static void stop(Staging staging) {
         staging.close();
         System.err.printf("%nStopped. Run %s again to finish.%n", GpuCache.COMMAND);
-    }
-
-    private static void print(String line) {
-        System.out.println(line);
     }
 
     private CudaBuild build() {

@@ -4,6 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.waggle.common.storage.TextFiles;
 import org.waggle.executor.prompt.task.DataFormat;
@@ -13,20 +14,15 @@ import org.waggle.executor.prompt.task.DataFormat;
  * of a Python file is not opened, but parsed as a YAML string, as in a recipe.
  */
 public record YamlArgument(String argument) {
-    /** Parses YAML into a value. */
-    @FunctionalInterface
-    public interface Reader<T> {
-        /** Parses {@code yaml}. {@code source} is its name in error messages. */
-        T read(String source, String yaml);
-    }
 
     /**
      * Parses the argument, or the file that it names.
      *
      * @param name the argument's name in messages
+     * @param reader takes the source's name in messages, and the YAML
      */
-    public <T> T read(String name, Reader<T> reader) {
-        return isFile() ? reader.read(argument, TextFiles.read(Path.of(argument))) : reader.read(name, argument);
+    public <T> T read(String name, BiFunction<String, String, T> reader) {
+        return isFile() ? reader.apply(argument, TextFiles.read(Path.of(argument))) : reader.apply(name, argument);
     }
 
     private boolean isFile() {

@@ -1,10 +1,9 @@
 package org.waggle.driver.cli.training;
 
+import com.google.common.collect.Maps;
 import java.nio.charset.StandardCharsets;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -28,7 +27,7 @@ import org.waggle.driver.train.rollout.StepMetrics;
  * The recipe of each arm and seed. Machine-dependent defaults are resolved for all arms when a comparison starts. A
  * resumed comparison reuses the stored recipes, even on another machine.
  */
-final class ArmRecipes implements ArmRuns.Arms {
+final class ArmRecipes {
     private final RecipeOptions options;
     private final RunResolutionContext context;
     private final Path folder;
@@ -110,15 +109,9 @@ final class ArmRecipes implements ArmRuns.Arms {
         });
     }
 
-    @Override
-    public Recipe recipe(Arm arm, long seed) {
-        String name = ArmRuns.name(arm, seed);
-        return Objects.requireNonNull(recipes.get(name), name).recipe();
-    }
-
-    @Override
-    public Collection<Recipe> recipes() {
-        return recipes.values().stream().map(Kept::recipe).toList();
+    /** Returns the recipes by the names of their runs. */
+    Map<String, Recipe> byName() {
+        return Maps.transformValues(recipes, Kept::recipe);
     }
 
     private boolean isKept(String name, String text) {

@@ -120,7 +120,7 @@ final class TrainingLauncher implements Launcher<Recipe> {
         input.validate(arm -> arms.add(input, arm));
         return context -> {
             arms.keep();
-            return new ArmRuns(context, target, arms, recipes.writer(), Launcher.console());
+            return new ArmRuns(context, target, arms.byName(), recipes.writer(), Launcher.console());
         };
     }
 

@@ -1,7 +1,8 @@
 package org.waggle.driver.run.arms;
 
-import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
@@ -32,20 +33,11 @@ public final class ArmRuns implements ArmRunner {
 
     private final JavaSparkContext spark;
     private final Target target;
-    private final Arms arms;
+    private final Map<String, Recipe> arms;
     private final RecipeWriter writer;
     private final RunConsole console;
     private final Storage storage;
     private boolean arePrepared;
-
-    /** Supplies the recipe for each arm and seed. */
-    public interface Arms {
-        /** Returns an arm's recipe with the given seed. */
-        Recipe recipe(Arm arm, long seed);
-
-        /** Returns the recipes of all arms and seeds. */
-        Collection<Recipe> recipes();
-    }
 
     /**
      * The parent folder of the arms' runs, and the metrics to collect from them.
@@ -82,8 +74,9 @@ public final class ArmRuns implements ArmRunner {
         }
     }
 
-    /** Creates a runner that stores its runs under the target's root. */
-    public ArmRuns(JavaSparkContext spark, Target target, Arms arms, RecipeWriter writer, RunConsole console) {
+    /** Creates a runner that stores its runs under the target's root. {@code arms} is keyed by {@link #name}. */
+    public ArmRuns(
+            JavaSparkContext spark, Target target, Map<String, Recipe> arms, RecipeWriter writer, RunConsole console) {
         this.spark = spark;
         this.target = target;
         this.arms = arms;
@@ -99,7 +92,8 @@ public final class ArmRuns implements ArmRunner {
 
     @Override
     public ArmResult run(Arm arm, long seed) {
-        return target.run(arm, seed, console, COUNT, folder -> startOrResume(arms.recipe(arm, seed), folder));
+        Recipe recipe = Objects.requireNonNull(arms.get(name(arm, seed)));
+        return target.run(arm, seed, console, COUNT, folder -> startOrResume(recipe, folder));
     }
 
     private List<MetricsLine> startOrResume(Recipe recipe, RunFolder folder) {
@@ -107,7 +101,7 @@ public final class ArmRuns implements ArmRunner {
             prepareArms();
             new ArmFolders(
                             storage,
-                            arms.recipes(),
+                            arms.values(),
                             writer,
                             name -> new RunFolder(new Path(target.root(), name)),
                             this::train)
@@ -120,7 +114,7 @@ public final class ArmRuns implements ArmRunner {
     /** Prepares all arms once, so that a file only the last arm needs is checked before the first trains. */
     private void prepareArms() {
         if (!arePrepared) {
-            arms.recipes().forEach(new ClusterResources(spark)::prepare);
+            arms.values().forEach(new ClusterResources(spark)::prepare);
             arePrepared = true;
         }
     }

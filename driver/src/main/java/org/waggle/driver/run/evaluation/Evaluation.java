@@ -66,28 +66,6 @@ public final class Evaluation {
         return parts.get(parts.size() - 1).measured(resolved);
     }
 
-    /** Like {@link #run}, for the recipe's initial model. */
-    public static SortedMap<String, Measurement> ofInitialModel(
-            JavaSparkContext spark, Recipe recipe, RunFolder run, int step) {
-        Storage storage = HadoopSettings.storage(spark);
-        Model model = Models.ofNodes(new StoredPaths(storage, run).resolve(recipe), storage)
-                .get(0);
-        return run(spark, recipe, model, Optional.of(run.data()), Optional.of(run), step);
-    }
-
-    /**
-     * Evaluates a model and returns the measurements, keyed by {@code EVALUATOR/METRIC}.
-     *
-     * @param data as in {@link Inputs}
-     * @param run the run whose stored reward functions are called; if empty, their original files are read
-     * @param step seeds the sampling; a checkpoint's step reproduces the run's evaluation at that step
-     */
-    public static SortedMap<String, Measurement> run(
-            JavaSparkContext spark, Recipe given, Model model, Optional<Path> data, Optional<RunFolder> run, int step) {
-        Inputs inputs = Inputs.of(given, HadoopSettings.storage(spark), data, run);
-        return run(spark, inputs, new Subject(model, step, Optional.empty()), progress(), StopSignal.never());
-    }
-
     /**
      * A recipe to evaluate with, and what it reads.
      *
@@ -115,13 +93,14 @@ public final class Evaluation {
     /**
      * The model to evaluate.
      *
-     * @param step seeds the sampling
+     * @param step seeds the sampling; a checkpoint's step reproduces the run's evaluation at that step
      * @param loss the validation loss to compute in addition to the evaluators
      */
     public record Subject(Model model, int step, Optional<ModelLoss> loss) {}
 
     /**
-     * Like the other {@code run}, but adds validation metrics if the subject has a loss.
+     * Evaluates a model and returns the measurements, keyed by {@code EVALUATOR/METRIC}. Adds validation metrics if the
+     * subject has a loss.
      *
      * @param log receives the counts of the rows that were kept and dropped, and warnings about them
      */

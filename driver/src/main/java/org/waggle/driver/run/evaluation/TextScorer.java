@@ -89,12 +89,8 @@ public record TextScorer(ScoreWorker rewards, Function<String, int[]> tokens) {
         String opened = line.text(Completion.OPENED, "");
         Set<String> absent = line.nulls();
         absent.remove(PROMPT);
-        return line.worked(() -> with(absent)
-                .scoreTexts(
-                        line.number(),
-                        problem,
-                        texts,
-                        opened.isEmpty() ? Map.of() : Map.of(Completion.OPENED, opened)));
+        Map<String, String> tags = opened.isEmpty() ? Map.of() : Map.of(Completion.OPENED, opened);
+        return line.worked(() -> with(absent).rewards().score(group(line.number(), problem, texts, tags)));
     }
 
     /**
@@ -103,11 +99,7 @@ public record TextScorer(ScoreWorker rewards, Function<String, int[]> tokens) {
      * @param ordinal the problem's index among those scored, from which its seeds are derived
      */
     public ScoredGroup scoreTexts(int ordinal, Problem problem, List<String> texts) {
-        return scoreTexts(ordinal, problem, texts, Map.of());
-    }
-
-    private ScoredGroup scoreTexts(int ordinal, Problem problem, List<String> texts, Map<String, String> extra) {
-        return rewards.score(group(ordinal, problem, texts, extra));
+        return rewards.score(group(ordinal, problem, texts, Map.of()));
     }
 
     /**

@@ -33,7 +33,7 @@ record CpuFit(Device cpu, double bytes, int lanes) {
         // An item that exceeds the limit gets a micro-batch of its own.
         RunMemory largest =
                 run.withEngine("micro-batch-tokens", Math.max(engine.microBatchTokens(), run.longestItem()));
-        return keeping(largest).need(cpu).offHeapGradientBytes(lanes) <= USABLE * bytes ? keeping(run) : run;
+        return keeping(largest).need(cpu).ofGradients().offHeapBytes(lanes) <= USABLE * bytes ? keeping(run) : run;
     }
 
     /**

@@ -2,7 +2,6 @@ package org.waggle.driver.run.series;
 
 import java.util.Optional;
 import java.util.OptionalDouble;
-import java.util.SortedMap;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.checkpoint.CheckpointStore;
 import org.waggle.common.checkpoint.RunFolder;
@@ -12,10 +11,13 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.run.evaluation.Evaluation;
+import org.waggle.driver.run.input.StoredPaths;
 import org.waggle.driver.run.journal.Reports;
+import org.waggle.driver.train.context.StopSignal;
 import org.waggle.driver.train.stage.heldout.Measurement;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.ModelChoice;
+import org.waggle.executor.model.Models;
 import org.waggle.executor.rollout.inference.ModelLoader;
 
 /**
@@ -38,7 +40,7 @@ record PromotionGate(JavaSparkContext spark, Recipe series, Recipe recipe, Serie
                 .orElseThrow(() -> new RunException(
                         FailureKind.INTERNAL, "Cannot evaluate %s: it has no checkpoint".formatted(run.root())))
                 .resultStep();
-        double score = measured(run, step).orElseGet(() -> score(model(run, step), run, step));
+        double score = measured(run, step).orElseGet(() -> score(recipe, model(run, step), run, step));
         double baseline = baseline(run, step);
         String metric = RecipeTexts.settings(recipe).metric();
         boolean isBetter = score >= baseline - RecipeTexts.settings(recipe).tolerance();
@@ -75,28 +77,27 @@ record PromotionGate(JavaSparkContext spark, Recipe series, Recipe recipe, Serie
     private OptionalDouble measured(RunFolder run, int step) {
         return Reports.lines(storage(), run).stream()
                 .filter(line -> line.step() == step)
-                .map(line -> line.number(EVAL + RecipeTexts.settings(recipe).metric()))
-                .filter(OptionalDouble::isPresent)
-                .findFirst()
-                .orElse(OptionalDouble.empty());
+                .flatMapToDouble(
+                        line -> line.number(EVAL + RecipeTexts.settings(recipe).metric()).stream())
+                .findFirst();
     }
 
     private double baseline(RunFolder run, int step) {
         Optional<SeriesResult> promoted = history.promoted();
         if (promoted.isPresent()) {
             RunFolder best = history.folder().run(promoted.get().run());
-            return score(model(best, promoted.get().step()), run, step);
+            return score(recipe, model(best, promoted.get().step()), run, step);
         }
-        return value(
-                Evaluation.ofInitialModel(spark, recipe.withSeedAndModel(recipe.seed(), series.trained()), run, step));
+        Recipe initial = recipe.withSeedAndModel(recipe.seed(), series.trained());
+        Recipe located = new StoredPaths(storage(), run).resolve(initial);
+        return score(initial, Models.ofNodes(located, storage()).get(0), run, step);
     }
 
-    private double score(Model model, RunFolder run, int step) {
-        return value(Evaluation.run(spark, recipe, model, Optional.of(run.data()), Optional.of(run), step));
-    }
-
-    private double value(SortedMap<String, Measurement> measured) {
-        Measurement found = measured.get(RecipeTexts.settings(recipe).metric());
+    private double score(Recipe own, Model model, RunFolder run, int step) {
+        Evaluation.Inputs inputs = Evaluation.Inputs.of(own, storage(), Optional.of(run.data()), Optional.of(run));
+        Evaluation.Subject subject = new Evaluation.Subject(model, step, Optional.empty());
+        Measurement found = Evaluation.run(spark, inputs, subject, Evaluation.progress(), StopSignal.never())
+                .get(RecipeTexts.settings(recipe).metric());
         return found == null ? Double.NaN : found.mean();
     }
 

@@ -9,7 +9,6 @@ import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.checkpoint.CheckpointStore;
 import org.waggle.common.checkpoint.Lease;
-import org.waggle.common.checkpoint.Manifest;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.checkpoint.SeriesFolder;
 import org.waggle.common.checkpoint.StoredRun;
@@ -202,12 +201,7 @@ public final class Series {
     private boolean isSaved(RunFolder run) {
         List<MetricsLine> lines = lines(run);
         int last = lines.isEmpty() ? 0 : lines.get(lines.size() - 1).step();
-        return last > 0
-                && new CheckpointStore(storage, run.checkpoints())
-                                .latest()
-                                .map(Manifest::step)
-                                .orElse(0)
-                        == last;
+        return last > 0 && TrainingRun.newest(new CheckpointStore(storage, run.checkpoints())) == last;
     }
 
     private List<MetricsLine> lines(RunFolder run) {

@@ -90,11 +90,6 @@ public record MemoryNeed(List<Stage> stages, EngineRecipe engine, ProcessGpus gp
                 part -> !part.onGpu()));
     }
 
-    /** Like {@link #offHeapBytes}, but only while gradients are computed. */
-    public double offHeapGradientBytes(int lanes) {
-        return ofGradients().offHeapBytes(lanes);
-    }
-
     /** Returns what the run needs while gradients are computed. */
     public MemoryNeed ofGradients() {
         return new MemoryNeed(

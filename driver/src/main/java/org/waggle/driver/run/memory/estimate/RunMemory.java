@@ -26,12 +26,11 @@ import org.waggle.executor.model.policy.ModelSpec;
 
 /**
  * Estimates the memory use of a whole recipe. Model files are read once, so that other settings can be tried cheaply.
+ *
+ * @param recipe with the settings changed so far
+ * @param gpus the GPUs of one process that the estimate assumes
  */
-public final class RunMemory {
-    private final Recipe recipe;
-    private final List<Loaded> parts;
-    private final ProcessGpus gpus;
-    private final Optional<Extent> reused;
+public record RunMemory(Recipe recipe, List<Loaded> parts, ProcessGpus gpus, Optional<Extent> reused) {
 
     /**
      * The models of one of the recipe's parts.
@@ -79,13 +78,6 @@ public final class RunMemory {
         return LaneGpu.all(device.isGpu() ? gpus.span(part.engine()) : 1);
     }
 
-    private RunMemory(Recipe recipe, List<Loaded> parts, ProcessGpus gpus, Optional<Extent> reused) {
-        this.recipe = recipe;
-        this.parts = parts;
-        this.gpus = gpus;
-        this.reused = reused;
-    }
-
     /** Reads the models that a recipe names. */
     public static RunMemory of(Recipe recipe, Storage storage) {
         JudgePlan judges = new JudgePlan(recipe, storage);
@@ -103,19 +95,9 @@ public final class RunMemory {
         return new RunMemory(recipe, parts, others, reused);
     }
 
-    /** Returns the GPUs of one process that the estimate assumes. */
-    public ProcessGpus gpus() {
-        return gpus;
-    }
-
     /** Returns whether a recipe's rewards run during decoding. */
     public static boolean searchesWithRewards(Recipe recipe) {
         return SlotRange.samplers(recipe).stream().anyMatch(Sampler::usesRewards);
-    }
-
-    /** Returns the recipe, with the settings changed so far. */
-    public Recipe recipe() {
-        return recipe;
     }
 
     /** Returns the engine settings of {@link #recipe}. */
