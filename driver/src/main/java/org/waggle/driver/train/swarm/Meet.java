@@ -22,24 +22,11 @@ import org.waggle.executor.swarm.OffPolicy;
 @Doc("Independent jobs exchange rollouts asynchronously as signed files in a shared folder. Received groups"
         + " are validated.")
 public record Meet(
-        @Default("uniform") @Doc("Strategy for sampling external groups.")
         Draw draw,
-
-        @Default("4")
-        @Doc("Target number of external groups per node and round (J in the SAPO paper; I is the phase's problems).")
         int external,
-
-        @Default("16")
-        @Doc("Maximum external groups that a node examines per round. It then trains on those found (see"
-                + " exchange/filled).")
         int limit,
-
-        @Default("2") @Doc(Sharing.LENGTH_FACTOR) double lengthFactor,
-
-        @Default("none") @Doc("Off-policy correction for external completions.")
+        double lengthFactor,
         OffPolicy offPolicy,
-
-        @Default("false") @Doc("Whether to publish each completion's total log-probability under the sender's policy.")
         boolean publishLogp,
 
         @Resource(Resource.Kind.DRIVER) @Doc("Path or Hadoop URI of the folder that all jobs share.")

@@ -1,7 +1,6 @@
 package org.waggle.driver.train.swarm;
 
 import java.util.List;
-import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.recipe.Conflict;
 import org.waggle.common.recipe.Recipe;
@@ -12,26 +11,7 @@ import org.waggle.driver.train.rollout.Exchange.Run;
 import org.waggle.executor.swarm.OffPolicy;
 
 @Doc("The nodes of one run exchange their groups synchronously in each round.")
-public record Share(
-        @Default("uniform") @Doc("Strategy for sampling external groups.")
-        Draw draw,
-
-        @Default("4")
-        @Doc("Target number of external groups per node and round (J in the SAPO paper; I is the phase's problems).")
-        int external,
-
-        @Default("16")
-        @Doc("Maximum external groups that a node examines per round. It then trains on those found (see"
-                + " exchange/filled).")
-        int limit,
-
-        @Default("2") @Doc(Sharing.LENGTH_FACTOR) double lengthFactor,
-
-        @Default("none") @Doc("Off-policy correction for external completions.")
-        OffPolicy offPolicy,
-
-        @Default("false") @Doc("Whether to publish each completion's total log-probability under the sender's policy.")
-        boolean publishLogp)
+public record Share(Draw draw, int external, int limit, double lengthFactor, OffPolicy offPolicy, boolean publishLogp)
         implements Sharing {
     public Share {
         Sharing.check(external, limit, lengthFactor, offPolicy, publishLogp);

@@ -1,5 +1,7 @@
 package org.waggle.driver.train.swarm;
 
+import org.waggle.common.data.Default;
+import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Draw;
 import org.waggle.driver.train.rollout.Exchange;
@@ -10,27 +12,39 @@ import org.waggle.executor.swarm.OffPolicy;
  * gradients or token ids are exchanged. The number of local groups, the paper's I, is a phase's {@code problems}.
  */
 interface Sharing extends Exchange.Opener {
-    String LENGTH_FACTOR = "Maximum length of an external completion as a multiple of the sampler's max-tokens, >= 1."
-            + " The receiver's tokenizer may need more tokens than the sender's. A longer completion rejects its group.";
 
     /** Returns the strategy that selects which offered groups to train on. */
+    @Default("uniform")
+    @Doc("Strategy for sampling external groups.")
     Draw draw();
 
     /** Returns how many groups from peers each node aims to train on per round. This is J in the SAPO paper. */
+    @Default("4")
+    @Doc("Target number of external groups per node and round (J in the SAPO paper; I is the phase's problems).")
     int external();
 
     /** Returns the maximum number of groups that a node examines per round. */
+    @Default("16")
+    @Doc("Maximum external groups that a node examines per round. It then trains on those found (see exchange/filled).")
     int limit();
 
     /**
      * Returns the maximum length of a completion from a peer, as a multiple of the receiving node's {@code max-tokens}.
      */
+    @Default("2")
+    @Doc(
+            "Maximum length of an external completion as a multiple of the sampler's max-tokens, >= 1."
+                    + " The receiver's tokenizer may need more tokens than the sender's. A longer completion rejects its group.")
     double lengthFactor();
 
     /** Returns the off-policy correction for external completions. */
+    @Default("none")
+    @Doc("Off-policy correction for external completions.")
     OffPolicy offPolicy();
 
     /** Whether groups are shared with their completions' summed log-probabilities. */
+    @Default("false")
+    @Doc("Whether to publish each completion's total log-probability under the sender's policy.")
     boolean publishLogp();
 
     /** Validates the settings common to all implementations. */
