@@ -47,11 +47,9 @@ public record SampleWriter(Header header, TrainingPlan plan, long updates, Seria
 
     private ScoredRollout row(Advantaged scored) {
         ScoredGroup group = scored.group();
-        List<Completion> completions = group.group().completions();
-        int[][] consumed = new int[completions.size()][];
-        for (int index = 0; index < consumed.length; index++) {
-            consumed[index] = numbers(group, completions.get(index));
-        }
+        int[][] consumed = group.group().completions().stream()
+                .map(completion -> numbers(group, completion))
+                .toArray(int[][]::new);
         return new ScoredRollout(header.run(), header.phase(), header.seed(), group, scored.advantages(), consumed);
     }
 

@@ -6,7 +6,6 @@ import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.apache.parquet.schema.MessageType;
 import org.apache.parquet.schema.MessageTypeParser;
@@ -19,30 +18,25 @@ import org.waggle.common.storage.Storage;
  * @param root the table's folder
  */
 public record RecordTable(Storage storage, Path root) {
-    private static final String PARTITION = "step=";
 
     /** Writes the rows of a step, which are of one type. An empty step has no partition. */
     public void write(int step, List<? extends Record> rows) {
         if (rows.isEmpty()) {
             return;
         }
-        Path folder = new Path(root, PARTITION + "%06d".formatted(step));
+        Path file = new RolloutTable(storage, root).part(step, 0);
         MessageType schema = schema(rows.get(0).getClass());
-        storage.makeFolder(folder);
+        storage.makeFolder(file.getParent());
         ParquetRows.write(
                 storage,
-                new Path(folder, "part-00000.parquet"),
+                file,
                 schema,
                 rows.stream().map(row -> writer(schema, row)).iterator());
     }
 
     /** Deletes the partitions of later steps. */
     public void deleteAfter(int step) {
-        storage.list(root).stream()
-                .map(FileStatus::getPath)
-                .filter(folder -> folder.getName().matches(PARTITION + "\\d{1,9}"))
-                .filter(folder -> Integer.parseInt(folder.getName().substring(PARTITION.length())) > step)
-                .forEach(storage::delete);
+        new RolloutTable(storage, root).deleteAfter(step);
     }
 
     private static MessageType schema(Class<?> type) {

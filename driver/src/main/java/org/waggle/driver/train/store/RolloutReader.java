@@ -46,7 +46,7 @@ public record RolloutReader(RolloutTable table) {
      */
     public List<StoredSample> samples(int step, int limit) {
         List<StoredSample> samples = new ArrayList<>();
-        table.parts(step).forEach(part -> read(part, COLUMNS, row -> samples.add(sample(step, row))));
+        read(table.parts(step), projection(COLUMNS), row -> samples.add(sample(step, row)));
         return samples.stream().sorted(StoredSample.VARIETY).limit(limit).toList();
     }
 
@@ -57,19 +57,18 @@ public record RolloutReader(RolloutTable table) {
      */
     public List<ConsumedSample> consumed(int step) {
         List<ConsumedSample> samples = new ArrayList<>();
-        table.parts(step).forEach(part -> read(part, CONSUMED, row -> samples.add(consumed(row))));
+        read(table.parts(step), projection(CONSUMED), row -> samples.add(consumed(row)));
         return samples;
     }
 
     /** Returns the conversation that a sample's group was prompted with. */
     public Chat chat(StoredSample sample) {
         List<Chat> chats = new ArrayList<>();
-        table.parts(sample.step())
-                .forEach(part -> read(part, Set.of("group_id", "chat"), row -> {
-                    if (chats.isEmpty() && row.getString("group_id", 0).equals(sample.group())) {
-                        chats.add(new Chat(row.getString("chat", 0)));
-                    }
-                }));
+        readGroup(
+                table,
+                sample,
+                projection(Set.of("group_id", "chat")),
+                row -> chats.add(new Chat(row.getString("chat", 0))));
         return chats.isEmpty() ? Chat.NONE : chats.get(0);
     }
 
@@ -79,15 +78,12 @@ public record RolloutReader(RolloutTable table) {
      */
     public SortedMap<Integer, Trajectory> episodes(StoredSample sample) {
         SortedMap<Integer, Trajectory> episodes = new TreeMap<>();
-        table.parts(sample.step())
-                .forEach(part -> read(part, Set.of("group_id", "sample", "extra"), row -> {
-                    if (row.getString("group_id", 0).equals(sample.group())) {
-                        entries(row.getGroup("extra", 0))
-                                .filter(entry -> entry.getString("key", 0).equals(Completion.EPISODE))
-                                .forEach(entry -> episodes.put(
-                                        row.getInteger("sample", 0), Trajectory.parse(entry.getString("value", 0))));
-                    }
-                }));
+        readGroup(table, sample, projection(Set.of("group_id", "sample", "extra")), row -> {
+            entries(row.getGroup("extra", 0))
+                    .filter(entry -> entry.getString("key", 0).equals(Completion.EPISODE))
+                    .forEach(entry ->
+                            episodes.put(row.getInteger("sample", 0), Trajectory.parse(entry.getString("value", 0))));
+        });
         return episodes;
     }
 
@@ -97,18 +93,10 @@ public record RolloutReader(RolloutTable table) {
      */
     public SortedMap<Integer, Attachment> outputs(StoredSample sample) {
         SortedMap<Integer, Attachment> outputs = new TreeMap<>();
-        new OutputTable(table)
-                .files()
-                .parts(sample.step())
-                .forEach(part -> read(part, OutputTable.SCHEMA, row -> {
-                    if (row.getString("group_id", 0).equals(sample.group())) {
-                        outputs.put(
-                                row.getInteger("sample", 0),
-                                new Attachment(
-                                        row.getString("media_type", 0),
-                                        row.getBinary("content", 0).getBytes()));
-                    }
-                }));
+        readGroup(new OutputTable(table).files(), sample, OutputTable.SCHEMA, row -> {
+            byte[] content = row.getBinary("content", 0).getBytes();
+            outputs.put(row.getInteger("sample", 0), new Attachment(row.getString("media_type", 0), content));
+        });
         return outputs;
     }
 
@@ -116,8 +104,16 @@ public record RolloutReader(RolloutTable table) {
         return IntStream.range(0, map.getFieldRepetitionCount(ENTRIES)).mapToObj(i -> map.getGroup(ENTRIES, i));
     }
 
-    private void read(Path part, Set<String> columns, Consumer<Group> each) {
-        read(part, projection(columns), each);
+    private void readGroup(RolloutTable files, StoredSample sample, MessageType columns, Consumer<Group> each) {
+        read(files.parts(sample.step()), columns, row -> {
+            if (row.getString("group_id", 0).equals(sample.group())) {
+                each.accept(row);
+            }
+        });
+    }
+
+    private void read(List<Path> parts, MessageType columns, Consumer<Group> each) {
+        parts.forEach(part -> read(part, columns, each));
     }
 
     private void read(Path part, MessageType columns, Consumer<Group> each) {
