@@ -117,6 +117,7 @@ class StateOnDeviceIT {
                 ? initial.fresh(models.stream().map(Model::weights).toList())
                 : restored(checkpoints, checkpoint(to, after), Objects.requireNonNull(saved.get(after)));
         RunFolder run = new RunFolder(new org.apache.hadoop.fs.Path(to.toUri()));
+        Schedule schedule = new Schedule(recipe);
         try (Exchange exchange = Exchange.of(context, new Exchange.Run(run, after, List::of, told -> {}))) {
             SampleStore samples = new SampleStore(context, run.rollouts(), storage);
             new TrainingLoop(
@@ -130,7 +131,7 @@ class StateOnDeviceIT {
                                     ComponentStates.NONE),
                             new Learner(context, update),
                             new Saving(checkpoints, to, saved, stateStorage instanceof StateStorage.OnDevice))
-                    .run(first, new Schedule(recipe).after(after));
+                    .run(first, schedule.between(after, schedule.size()));
         }
         PolicyCache.shared().forget(context.run());
         stateStorage.free();

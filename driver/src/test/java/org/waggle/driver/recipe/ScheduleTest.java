@@ -20,7 +20,8 @@ class ScheduleTest {
                         "my",
                         "{models: {policy: some/model}, task: {path: sums.jsonl, columns: {prompt: q, answer: a}}, rewards: math}",
                         List.of("phases=[" + phases + "]"));
-        return new Schedule(recipe, new Lengths(Map.of("sft", rows, "grpo", rows), Map.of())).after(0);
+        Schedule schedule = new Schedule(recipe, new Lengths(Map.of("sft", rows, "grpo", rows), Map.of()));
+        return schedule.between(0, schedule.size());
     }
 
     /** Each step is FIRST+SIZE, with a dot if it ends a pass. */

@@ -48,11 +48,9 @@ class GradientShuffleTest {
     }
 
     private static GradientShard part(int lane, float value) {
+        FloatBuffer values = FloatBuffer.wrap(new float[] {value});
         return new GradientShard(
-                lane,
-                FloatBuffer.wrap(new float[] {value}),
-                GradientTransport.FLOAT32,
-                new WeightedSums().add("lane", lane, 1));
+                lane, () -> values, GradientTransport.FLOAT32, new WeightedSums().add("lane", lane, 1));
     }
 
     @Test

@@ -14,39 +14,26 @@ import org.waggle.driver.spark.state.LocalGradientTransfer.Ticket;
 import org.waggle.executor.engine.optimizer.GradientValues;
 import org.waggle.executor.engine.optimizer.ShardLoops;
 
-/** One lane's part of one shard of the gradient, or the sum of one task's lanes under the number of the first. */
-public final class GradientShard implements Serializable {
-    private final int lane;
-    private final GradientValues values;
-    private final GradientTransport transport;
-    private final WeightedSums sums;
-    private final @Nullable Ticket ticket;
-
-    /**
-     * Creates a part from a buffer.
-     *
-     * @param lane lane that computed it; parts are summed in lane order
-     * @param values [shard length], not to be modified; may be libtorch memory that is valid only as long as the lane's
-     *     task or its transfer
-     * @param transport its encoding in the shuffle
-     * @param sums the lane's metrics; only in a node's first shard
-     */
-    public GradientShard(int lane, FloatBuffer values, GradientTransport transport, WeightedSums sums) {
-        this(lane, () -> values, transport, sums);
-    }
+/**
+ * One lane's part of one shard of the gradient, or the sum of one task's lanes under the number of the first.
+ *
+ * @param lane lane that computed it; parts are summed in lane order
+ * @param held the values on their device, [shard length], not to be modified; may be libtorch memory that is valid only
+ *     as long as the lane's task or its transfer
+ * @param transport its encoding in the shuffle
+ * @param sums the lane's metrics; only in a node's first shard
+ * @param ticket the in-process handle that is serialized in place of this shard, or null if the values are serialized
+ */
+public record GradientShard(
+        int lane,
+        GradientValues held,
+        GradientTransport transport,
+        WeightedSums sums,
+        @Nullable Ticket ticket) implements Serializable {
 
     /** Creates a part from values in host or device memory. */
     public GradientShard(int lane, GradientValues values, GradientTransport transport, WeightedSums sums) {
         this(lane, values, transport, sums, null);
-    }
-
-    private GradientShard(
-            int lane, GradientValues values, GradientTransport transport, WeightedSums sums, @Nullable Ticket ticket) {
-        this.lane = lane;
-        this.values = values;
-        this.transport = transport;
-        this.sums = sums;
-        this.ticket = ticket;
     }
 
     private Object writeReplace() {
@@ -79,11 +66,11 @@ public final class GradientShard implements Serializable {
         List<GradientShard> lent = new ArrayList<>();
         while (arriving.hasNext()) {
             GradientShard part = arriving.next();
-            if (lent.size() == atOnce || !(part.values instanceof LentGradient)) {
+            if (lent.size() == atOnce || !(part.held instanceof LentGradient)) {
                 fetch(lent).forEach(fetched -> keepOrAdd(fetched, parts));
                 lent.clear();
             }
-            if (part.values instanceof LentGradient) {
+            if (part.held instanceof LentGradient) {
                 lent.add(part);
             } else {
                 keepOrAdd(part, parts);
@@ -97,7 +84,7 @@ public final class GradientShard implements Serializable {
         List<GradientShard> parts = new ArrayList<>();
         List<Fetch> fetches = new ArrayList<>();
         for (GradientShard part : lent) {
-            LentGradient values = (LentGradient) part.values;
+            LentGradient values = (LentGradient) part.held;
             Received own = new Received(ArrayPool.floats(values.length()));
             fetches.add(values.fetchInto(own.array()));
             parts.add(part.with(own));
@@ -109,7 +96,7 @@ public final class GradientShard implements Serializable {
     }
 
     private static void keepOrAdd(GradientShard part, List<GradientShard> parts) {
-        if (parts.size() == 1 && parts.get(0).values instanceof Received sum && part.values instanceof Received next) {
+        if (parts.size() == 1 && parts.get(0).held instanceof Received sum && part.held instanceof Received next) {
             ShardLoops.fastest().add(sum.floats(), List.of(next.floats()));
             parts.get(0).sums.add(part.sums);
             part.release();
@@ -125,12 +112,12 @@ public final class GradientShard implements Serializable {
 
     /** Returns whether the values may be overwritten when the lanes' parts are summed. */
     boolean isWritable() {
-        return ticket != null || values instanceof Received;
+        return ticket != null || held instanceof Received;
     }
 
     /** Returns the array of received values, if any, to the array pool. This shard must not be read afterwards. */
     void release() {
-        if (values instanceof Received received) {
+        if (held instanceof Received received) {
             ArrayPool.release(received.array());
         }
     }
@@ -139,38 +126,11 @@ public final class GradientShard implements Serializable {
      * Returns this shard, marked so that serialization writes only the given in-process handle instead of the values.
      */
     GradientShard travellingAs(Ticket ticket) {
-        return new GradientShard(lane, values, transport, sums, ticket);
-    }
-
-    /**
-     * Returns the in-process handle that is serialized in place of this shard, or null if the values are serialized.
-     */
-    public @Nullable Ticket ticket() {
-        return ticket;
-    }
-
-    /** Returns the index of the lane that computed this part. */
-    public int lane() {
-        return lane;
+        return new GradientShard(lane, held, transport, sums, ticket);
     }
 
     /** Returns a buffer positioned at the first value, [shard length]. */
     public FloatBuffer values() {
-        return values.floats().duplicate();
-    }
-
-    /** Returns the values without copying them from their device. */
-    public GradientValues held() {
-        return values;
-    }
-
-    /** Returns the part's encoding in the shuffle. */
-    public GradientTransport transport() {
-        return transport;
-    }
-
-    /** Returns the lane's metrics. */
-    public WeightedSums sums() {
-        return sums;
+        return held.floats().duplicate();
     }
 }

@@ -12,11 +12,10 @@ import org.waggle.executor.engine.optimizer.ShardLoops;
 /**
  * One shard of the gradient, summed over all lanes (data-parallel workers). The lanes' contributions are added in lane
  * order, regardless of their arrival order.
+ *
+ * @param partial the shard's summary for the driver
  */
-public final class ReducedShard implements Serializable {
-    private final GradientValues values;
-    private final Partial partial;
-    private final StateVersion version;
+public record ReducedShard(GradientValues held, Partial partial, StateVersion version) implements Serializable {
 
     /**
      * A shard's summary for the driver.
@@ -32,20 +31,10 @@ public final class ReducedShard implements Serializable {
         this(values, partial, StateVersion.NONE);
     }
 
-    private ReducedShard(GradientValues values, Partial partial, StateVersion version) {
-        this.values = values;
-        this.partial = partial;
-        this.version = version;
-    }
-
     /** Returns this sum as part of the version that it was computed from, which takes over its array. */
     ReducedShard in(StateVersion owner) {
-        owner.adopt(values.floats().array());
-        return new ReducedShard(values, partial, owner);
-    }
-
-    StateVersion version() {
-        return version;
+        owner.adopt(held.floats().array());
+        return new ReducedShard(held, partial, owner);
     }
 
     private Object writeReplace() {
@@ -137,13 +126,9 @@ public final class ReducedShard implements Serializable {
     }
 
     /** Returns the gradient without copying it from its device. */
+    @Override
     public GradientValues held() {
         version.holdForTask();
-        return values;
-    }
-
-    /** Returns the shard's summary for the driver. */
-    public Partial partial() {
-        return partial;
+        return held;
     }
 }

@@ -22,19 +22,6 @@ public final class TrainedWeightsWriter implements Closeable {
     private final WeightFilePart part;
     private final long criticFrom;
 
-    private TrainedWeightsWriter(
-            WeightFilesWriter model,
-            WeightFilesWriter critic,
-            FrozenTensors frozen,
-            WeightFilePart part,
-            long criticFrom) {
-        this.model = model;
-        this.critic = critic;
-        this.frozen = frozen;
-        this.part = part;
-        this.criticFrom = criticFrom;
-    }
-
     /**
      * Opens a part's files for writing.
      *
@@ -42,7 +29,7 @@ public final class TrainedWeightsWriter implements Closeable {
      * @param folder the model's folder within it
      * @param frozen copied into the model's last files; the same for all parts, whose names count the files
      */
-    public static TrainedWeightsWriter create(
+    public TrainedWeightsWriter(
             Storage storage,
             Path checkpoint,
             String folder,
@@ -52,19 +39,15 @@ public final class TrainedWeightsWriter implements Closeable {
         boolean isLast = part.isLastOf(spec);
         List<TensorSpec> tensors = frozen.after(WeightFilePart.tensors(spec.published(), part.precision()));
         List<TensorSpec> head = WeightFilePart.tensors(isLast ? spec.critic() : List.of(), part.precision());
+        String file = folder + "/" + StoredWeights.file(spec);
+        this.model = WeightFilesWriter.create(storage, checkpoint, file, tensors, part.largestFileBytes())
+                .only(part.file(), isLast ? Integer.MAX_VALUE : part.file() + 1);
+        this.critic =
+                WeightFilesWriter.create(storage, checkpoint, folder + "/" + WeightFiles.CRITIC, head, Long.MAX_VALUE);
+        this.frozen = isLast ? frozen : FrozenTensors.NONE;
+        this.part = part;
         // The critic's rows are the last of the vector.
-        return new TrainedWeightsWriter(
-                WeightFilesWriter.create(
-                                storage,
-                                checkpoint,
-                                folder + "/" + StoredWeights.file(spec),
-                                tensors,
-                                part.largestFileBytes())
-                        .only(part.file(), isLast ? Integer.MAX_VALUE : part.file() + 1),
-                WeightFilesWriter.create(storage, checkpoint, folder + "/" + WeightFiles.CRITIC, head, Long.MAX_VALUE),
-                isLast ? frozen : FrozenTensors.NONE,
-                part,
-                spec.published().stream().mapToLong(Parameter::size).sum());
+        this.criticFrom = spec.published().stream().mapToLong(Parameter::size).sum();
     }
 
     /** Writes the values of the next shard that belong to the part. */

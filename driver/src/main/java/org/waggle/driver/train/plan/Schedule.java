@@ -74,11 +74,6 @@ public final class Schedule {
         };
     }
 
-    /** Returns all steps after the first {@code finished}. */
-    public List<Step> after(int finished) {
-        return between(finished, size);
-    }
-
     /** Returns the step with the given one-based number. */
     public Step at(int number) {
         Objects.checkIndex(number - 1, size);

@@ -32,25 +32,9 @@ import org.waggle.executor.score.ScoreWorker;
 /**
  * Builds RL batches: rollout → shuffle by group → score → exchange → advantage → select → shuffle to gradient lanes.
  */
-public final class ReinforcementSource implements ExperienceSource {
-    private final RolloutPhase phase;
-    private final RunContext context;
-    private final Rollouts rollouts;
-    private final SelectStage selectStage;
-    private final Exchange exchange;
-    private final SampleStore store;
-    private final Critics critics;
-
-    public ReinforcementSource(
-            RolloutPhase phase, RunContext context, Rollouts rollouts, SampleStore store, Exchange exchange) {
-        this.phase = phase;
-        this.context = context;
-        this.rollouts = rollouts;
-        this.selectStage = new SelectStage(context);
-        this.exchange = exchange;
-        this.store = store;
-        this.critics = new Critics(phase, context.specs().size());
-    }
+public record ReinforcementSource(
+        RolloutPhase phase, RunContext context, Rollouts rollouts, SampleStore store, Exchange exchange)
+        implements ExperienceSource {
 
     @Override
     public Experience collect(Step step, Policies policies, ComponentStates states) {
@@ -61,7 +45,7 @@ public final class ReinforcementSource implements ExperienceSource {
         Experience.Findings findings = Review.of(context, step, own);
         Exchange.Round round = exchange.after(decisions, judges, own, policies);
         Scored annotated = withLogRatios(step, round.scored(), policies);
-        Map<Integer, Float> biases = critics.initialBiases(step, annotated);
+        Map<Integer, Float> biases = critics().initialBiases(step, annotated);
         Scored scored = Critics.withBiases(biases, annotated);
         List<Pick> picks = decisions.picks(scored.summaries());
         Seed order = context.seed().at("mini-batches").at(step.number());
@@ -74,6 +58,7 @@ public final class ReinforcementSource implements ExperienceSource {
         numbers.putAll(StepMetrics.ofData(context.recipe().task(), step));
         SortedMap<String, byte[]> learned = phase.replays() ? states.learned() : learning.run(own.batches());
         context.describe(step.stage("select"));
+        SelectStage selectStage = new SelectStage(context);
         JavaRDD<ArrowBatch> items =
                 selectStage.run(worker, store.writer(step, plan, policies.version()), scored.batches());
         return new Experience(
@@ -98,6 +83,10 @@ public final class ReinforcementSource implements ExperienceSource {
                 decisions(step, states), scoreWorkers(step, new LearnStage(context, step, states)), policies);
     }
 
+    private Critics critics() {
+        return new Critics(phase, context.specs().size());
+    }
+
     private Scored withLogRatios(Step step, Scored scored, Policies policies) {
         if (!phase.advantage().usesReference()) {
             return scored;
@@ -120,7 +109,7 @@ public final class ReinforcementSource implements ExperienceSource {
 
     private Map<String, Double> advantageMetrics(Scored scored, ItemWorker worker) {
         Map<String, Double> metrics = new TreeMap<>(
-                critics.metrics(scored, node -> worker.estimators().get(node).component()));
+                critics().metrics(scored, node -> worker.estimators().get(node).component()));
         if (phase.advantage().usesReference()) {
             metrics.put(
                     "rollout_kl",

@@ -81,7 +81,7 @@ record WeightsOutput(
         Storage storage = hadoop.open();
         String folder = folders.get(task.node());
         try (TrainedWeightsWriter writer =
-                TrainedWeightsWriter.create(storage, new Path(root), folder, spec, frozen, task.part())) {
+                new TrainedWeightsWriter(storage, new Path(root), folder, spec, frozen, task.part())) {
             shards.forEachRemaining(writer::write);
             List<ChecksummedFile> files = new ArrayList<>(writer.finish());
             if (isComplete && task.part().isLastOf(spec)) {

@@ -18,22 +18,15 @@ import org.waggle.driver.train.swarm.ExchangeStage.Taken;
 import org.waggle.driver.train.swarm.OfferStage.Offered;
 
 /** Peers that are nodes of the same run. They exchange each round's groups through a Spark shuffle. */
-final class LocalPeers implements Peers {
-    private final RunContext context;
-    private final OfferStage stage;
-
-    /** Creates the peers for a run's nodes. */
-    public LocalPeers(RunContext context) {
-        this.context = context;
-        this.stage = new OfferStage(context);
-    }
+record LocalPeers(RunContext context) implements Peers {
 
     @Override
     public JavaRDD<Offered> offers(NodeDecisions decisions, Sharing sharing, Scored drawn) {
-        return stage.shuffled(
-                context.each(node -> offers(decisions, sharing, node, drawn.summaries())),
-                sharing.publishLogp(),
-                drawn.batches());
+        return new OfferStage(context)
+                .shuffled(
+                        context.each(node -> offers(decisions, sharing, node, drawn.summaries())),
+                        sharing.publishLogp(),
+                        drawn.batches());
     }
 
     /** Returns the groups that a node examines in this round, in seeded random order; none for a frozen node. */

@@ -119,7 +119,7 @@ class LargeWeightsTest {
         IntStream.range(0, values.length).forEach(i -> values[i] = i);
 
         try (TrainedWeightsWriter writer =
-                TrainedWeightsWriter.create(storage, new Path(local.toUri()), "m", spec, FrozenTensors.NONE, norm)) {
+                new TrainedWeightsWriter(storage, new Path(local.toUri()), "m", spec, FrozenTensors.NONE, norm)) {
             writer.write(WeightShard.of(Precision.FLOAT32, 7, norm.from() - 100, Arrays.copyOf(values, 3000)));
             writer.write(
                     WeightShard.of(Precision.FLOAT32, 8, norm.from() + 2900, Arrays.copyOfRange(values, 3000, 6000)));

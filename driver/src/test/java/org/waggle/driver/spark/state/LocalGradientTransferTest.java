@@ -14,8 +14,8 @@ import org.waggle.driver.spark.state.LocalGradientTransfer.Ticket;
 /** Gradients that stay where they are. */
 class LocalGradientTransferTest {
     private static GradientShard part(int lane, float value) {
-        return new GradientShard(
-                lane, FloatBuffer.wrap(new float[] {value}), GradientTransport.FLOAT32, new WeightedSums());
+        FloatBuffer values = FloatBuffer.wrap(new float[] {value});
+        return new GradientShard(lane, () -> values, GradientTransport.FLOAT32, new WeightedSums());
     }
 
     private static Ticket ticket(GradientShard left) {

@@ -18,7 +18,7 @@ class ReducedShardTest {
 
     private static GradientShard part(int lane, float... values) {
         WeightedSums sums = new WeightedSums().add("loss", lane, 1);
-        return new GradientShard(lane, FloatBuffer.wrap(values), GradientTransport.FLOAT32, sums);
+        return new GradientShard(lane, () -> FloatBuffer.wrap(values), GradientTransport.FLOAT32, sums);
     }
 
     private static float[] all(float value) {

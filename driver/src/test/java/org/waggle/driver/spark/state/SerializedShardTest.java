@@ -48,7 +48,7 @@ class SerializedShardTest {
     @ParameterizedTest
     @EnumSource
     void gradientsArriveAsByKryo(GradientTransport transport) {
-        GradientShard sent = new GradientShard(2, FloatBuffer.wrap(VALUES), transport, new WeightedSums());
+        GradientShard sent = new GradientShard(2, () -> FloatBuffer.wrap(VALUES), transport, new WeightedSums());
         GradientShard arrived = arrived(sent);
         float third = transport == GradientTransport.FLOAT32 ? 3.14159f : 3.140625f;
         assertThat(arrived.lane()).isEqualTo(2);
@@ -62,7 +62,7 @@ class SerializedShardTest {
     void aTicketIsRedeemedWhereItArrives() {
         LocalGradientTransfer transfer = LocalGradientTransfer.begin();
         GradientShard left = transfer.leave(
-                0, new GradientShard(1, FloatBuffer.wrap(VALUES), GradientTransport.FLOAT32, new WeightedSums()));
+                0, new GradientShard(1, () -> FloatBuffer.wrap(VALUES), GradientTransport.FLOAT32, new WeightedSums()));
         GradientShard arrived = arrived(left);
         assertThat(arrived.values()).isEqualTo(FloatBuffer.wrap(VALUES));
         assertThat(arrived.ticket()).isNotNull();

@@ -72,7 +72,7 @@ class ShardCodecTest {
     }
 
     private static GradientShard part(int lane, float[] values) {
-        return new GradientShard(lane, FloatBuffer.wrap(values), GradientTransport.FLOAT32, new WeightedSums());
+        return new GradientShard(lane, () -> FloatBuffer.wrap(values), GradientTransport.FLOAT32, new WeightedSums());
     }
 
     private static float[] ramp(int length, float slope) {

@@ -47,7 +47,7 @@ class ShardUpdateTest {
     }
 
     private static GradientShard part(int lane, float... values) {
-        return new GradientShard(lane, FloatBuffer.wrap(values), GradientTransport.FLOAT32, new WeightedSums());
+        return new GradientShard(lane, () -> FloatBuffer.wrap(values), GradientTransport.FLOAT32, new WeightedSums());
     }
 
     @Test

@@ -28,15 +28,13 @@ import org.waggle.executor.model.policy.OpenPolicy;
 /**
  * Computes an objective on held-out examples, without gradients. Each lane takes a range of consecutive batches, and
  * holds one at a time. The batches do not depend on the number of lanes.
+ *
+ * @param policies the policies that are evaluated
  */
-public final class ValidationStage {
+public record ValidationStage(RunContext context, Policies policies, LaneReference reference) {
     static final String SKIPPED = "skipped";
 
     private static final String LOSS = "loss";
-
-    private final RunContext context;
-    private final Policies policies;
-    private final LaneReference reference;
 
     /** Converts held-out examples to training items, on an executor. */
     public interface Items extends Serializable {
@@ -62,17 +60,6 @@ public final class ValidationStage {
         return reference.isRefreshedAt(1)
                 ? new ValidationStage(context, policies, new LaneReference.Itself(PolicyGather.of(context, policies)))
                 : new ValidationStage(context, policies, reference);
-    }
-
-    private ValidationStage(RunContext context, Policies policies, LaneReference reference) {
-        this.context = context;
-        this.policies = policies;
-        this.reference = reference;
-    }
-
-    /** Returns the policies that are evaluated. */
-    public Policies policies() {
-        return policies;
     }
 
     /**
