@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import org.apache.spark.Dependency;
 import org.apache.spark.Partition;
@@ -194,17 +193,11 @@ public final class GatherRdd<T, R> extends CustomRdd<R> {
                 .map(lane -> SparkTypes.asJava(work.iterator(lane, context)))
                 .toList();
         List<Iterable<WeightShard>> weights = IntStream.range(0, models.size())
-                .mapToObj(model -> shards(models.get(model), task.models()[model], context))
+                .<Iterable<WeightShard>>mapToObj(model -> new GatheredShards(
+                        models.get(model), List.of(task.models()[model]), context, GatheredShards.AT_ONCE))
                 .toList();
         return SparkTypes.asScala(
                 function.apply(lanes.node(task.index()), lanes.firstLane(task.index()), items, weights));
-    }
-
-    private static Iterable<WeightShard> shards(RDD<WeightShard> model, Partition[] shards, TaskContext context) {
-        return new GatheredShards(Arrays.stream(shards)
-                .<Callable<WeightShard>>map(
-                        shard -> () -> model.iterator(shard, context).next())
-                .toList());
     }
 
     private static List<Dependency<?>> dependencies(

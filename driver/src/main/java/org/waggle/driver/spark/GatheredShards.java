@@ -6,21 +6,24 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Queue;
 import java.util.concurrent.Callable;
+import org.apache.spark.Partition;
+import org.apache.spark.TaskContext;
+import org.apache.spark.rdd.RDD;
 import org.waggle.driver.spark.state.WeightShard;
 
 /**
  * A model's shards as a task reads them: a few at once, since one stream does not fill a network link.
  *
- * @param reads each shard's fetch from the block manager, in the order of iteration
- * @param atOnce how many of them run together
+ * @param shards the partitions to fetch from the block manager, in the order of iteration
+ * @param atOnce how many of them are fetched together
  */
-public record GatheredShards(List<Callable<WeightShard>> reads, int atOnce) implements Iterable<WeightShard> {
+public record GatheredShards(RDD<WeightShard> model, List<Partition> shards, TaskContext task, int atOnce)
+        implements Iterable<WeightShard> {
     /** The number of shards that a task fetches, and so holds, at once. */
     public static final int AT_ONCE = 4;
 
-    /** Reads {@link #AT_ONCE} shards at a time. */
-    public GatheredShards(List<Callable<WeightShard>> reads) {
-        this(reads, AT_ONCE);
+    private Callable<WeightShard> read(Partition shard) {
+        return () -> model.iterator(shard, task).next();
     }
 
     @Override
@@ -31,7 +34,7 @@ public record GatheredShards(List<Callable<WeightShard>> reads, int atOnce) impl
 
             @Override
             public boolean hasNext() {
-                return !fetched.isEmpty() || requested < reads.size();
+                return !fetched.isEmpty() || requested < shards.size();
             }
 
             @Override
@@ -41,8 +44,11 @@ public record GatheredShards(List<Callable<WeightShard>> reads, int atOnce) impl
                 }
                 if (fetched.isEmpty()) {
                     int from = requested;
-                    requested = Math.min(from + atOnce, reads.size());
-                    fetched.addAll(TaskThreads.runAll(reads.subList(from, requested)));
+                    requested = Math.min(from + atOnce, shards.size());
+                    List<Callable<WeightShard>> reads = shards.subList(from, requested).stream()
+                            .map(GatheredShards.this::read)
+                            .toList();
+                    fetched.addAll(TaskThreads.runAll(reads));
                 }
                 return fetched.remove();
             }

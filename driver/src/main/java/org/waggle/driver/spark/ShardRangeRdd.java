@@ -4,7 +4,6 @@ import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import org.apache.spark.Partition;
 import org.apache.spark.TaskContext;
@@ -57,13 +56,9 @@ public final class ShardRangeRdd extends CustomRdd<WeightShard> {
 
     @Override
     public scala.collection.Iterator<WeightShard> compute(Partition split, TaskContext context) {
-        List<Callable<WeightShard>> reads = ((RangePartition) split)
-                .shards().stream()
-                        .<Callable<WeightShard>>map(
-                                shard -> () -> weights.iterator(shard, context).next())
-                        .toList();
-        return SparkTypes.asScala(
-                new GatheredShards(reads, ranges.get(split.index()).atOnce()).iterator());
+        List<Partition> shards = ((RangePartition) split).shards();
+        int atOnce = ranges.get(split.index()).atOnce();
+        return SparkTypes.asScala(new GatheredShards(weights, shards, context, atOnce).iterator());
     }
 
     /** A task with its parent partitions, which it must carry because executors cannot list an RDD's partitions. */

@@ -13,7 +13,6 @@ import org.waggle.common.weights.WeightFilesWriter;
 import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.spark.state.NodeModels;
 import org.waggle.driver.spark.state.Policies;
-import org.waggle.driver.spark.state.ShardLayout;
 import org.waggle.driver.spark.state.StateShard;
 import org.waggle.driver.spark.state.StateStorage;
 import org.waggle.driver.spark.state.StoredMoments;
@@ -30,19 +29,12 @@ import org.waggle.executor.model.storage.StoredWeights;
  * {@code NODE/model.safetensors}, or {@code NODE/adapter_model.safetensors} for an adapter, and a critic's weights to
  * {@code NODE/critic/}. Each shard of the optimizer moments goes to {@code NODE-optimizer/}.
  */
-public final class CheckpointStage {
+public record CheckpointStage(
+        RunContext context, UpdateStage updateStage, InitialStage initialStage, SerializableStorage hadoop) {
     private static final String REFERENCE = "-reference";
 
-    private final RunContext context;
-    private final UpdateStage updateStage;
-    private final InitialStage initialStage;
-    private final SerializableStorage hadoop;
-
     public CheckpointStage(RunContext context, UpdateStage updateStage, InitialStage initialStage, Storage storage) {
-        this.context = context;
-        this.updateStage = updateStage;
-        this.initialStage = initialStage;
-        this.hadoop = new SerializableStorage(storage.configuration());
+        this(context, updateStage, initialStage, new SerializableStorage(storage.configuration()));
     }
 
     /**
@@ -77,17 +69,7 @@ public final class CheckpointStage {
     public Policies load(Path folder, long version, long updates) {
         context.describe("load checkpoint");
         requireSameBases(folder);
-        List<InitialWeights> weights = sources(folder, "");
-        StoredMoments moments = moments(folder);
-        ShardLayout layout = shardLayout();
-        return updateStage.keep(
-                version,
-                updates,
-                Transfers.indices(context.spark(), context.shards())
-                        .map(shard -> moments.read(
-                                shard,
-                                layout.from(shard),
-                                weights.get(layout.node(shard)).read(layout.from(shard), layout.length(shard)))));
+        return updateStage.keep(version, updates, initialStage.shards(sources(folder, ""), moments(folder)::read));
     }
 
     private void requireSameBases(Path folder) {
@@ -120,7 +102,7 @@ public final class CheckpointStage {
                         suffix.equals(REFERENCE) ? WeightsOutput.Contents.TRAINED : WeightsOutput.Contents.COMPLETE,
                         Precision.FLOAT32,
                         WeightFilesWriter.LARGEST_FILE_BYTES)
-                .write(context.nodes(), shardLayout(), weights);
+                .write(context.nodes(), context.shardLayout(), weights);
     }
 
     /** Returns the float32 master weights, from which a resumed run continues bit for bit. */
@@ -138,18 +120,12 @@ public final class CheckpointStage {
 
     private StoredMoments moments(Path folder) {
         List<String> names = context.specs().stream().map(ModelSpec::name).toList();
-        return new StoredMoments(hadoop, folder.toString(), names, shardLayout());
+        return new StoredMoments(hadoop, folder.toString(), names, context.shardLayout());
     }
 
     private List<InitialWeights> sources(Path folder, String suffix) {
-        List<InitialWeights> sources = new ArrayList<>();
-        SerializableStorage files = hadoop;
-        context.specs()
-                .forEach(spec -> sources.add(StoredWeights.of(files, new Path(folder, spec.name() + suffix), spec)));
-        return List.copyOf(sources);
-    }
-
-    private ShardLayout shardLayout() {
-        return context.shardLayout();
+        return context.specs().stream()
+                .<InitialWeights>map(spec -> StoredWeights.of(hadoop, new Path(folder, spec.name() + suffix), spec))
+                .toList();
     }
 }

@@ -1,5 +1,6 @@
 package org.waggle.driver.train.stage;
 
+import java.io.Serializable;
 import java.util.List;
 import java.util.Optional;
 import org.apache.spark.api.java.JavaRDD;
@@ -28,16 +29,22 @@ public record InitialStage(RunContext context, UpdateStage updateStage) {
      */
     public Policies fresh(List<InitialWeights> weights, long version) {
         context.describe("initial weights");
+        return updateStage.keep(version, 0, shards(weights, StateShard::fresh));
+    }
+
+    /** Makes a shard from its index, its offset in its node's vector, and its weights. */
+    interface ShardFactory<T> extends Serializable {
+        T of(int shard, long start, float[] weights);
+    }
+
+    /** Returns an RDD whose tasks each read one shard of their node's weights. */
+    <T> JavaRDD<T> shards(List<InitialWeights> weights, ShardFactory<T> factory) {
         List<InitialWeights> sources = List.copyOf(weights);
         ShardLayout layout = context.shardLayout();
-        return updateStage.keep(
-                version,
-                0,
-                Transfers.indices(context.spark(), context.shards())
-                        .map(shard -> StateShard.fresh(
-                                shard,
-                                layout.from(shard),
-                                sources.get(layout.node(shard)).read(layout.from(shard), layout.length(shard)))));
+        return Transfers.indices(context.spark(), context.shards()).map(shard -> {
+            long start = layout.from(shard);
+            return factory.of(shard, start, sources.get(layout.node(shard)).read(start, layout.length(shard)));
+        });
     }
 
     /**
@@ -67,15 +74,11 @@ public record InitialStage(RunContext context, UpdateStage updateStage) {
     }
 
     private JavaRDD<WeightShard> load(List<InitialWeights> weights) {
-        List<InitialWeights> sources = List.copyOf(weights);
         ShardLayout layout = context.shardLayout();
         List<Precision> precisions = context.precisions();
-        return keep(Transfers.indices(context.spark(), context.shards())
-                .map(shard -> WeightShard.of(
-                        precisions.get(layout.node(shard)),
-                        shard,
-                        layout.from(shard),
-                        sources.get(layout.node(shard)).read(layout.from(shard), layout.length(shard)))));
+        return keep(shards(
+                weights,
+                (shard, start, values) -> WeightShard.of(precisions.get(layout.node(shard)), shard, start, values)));
     }
 
     /** Persists a copy of the current weights as a reference policy. */
