@@ -1,8 +1,7 @@
 package org.waggle.driver.spark;
 
+import com.google.common.collect.AbstractIterator;
 import java.util.ArrayDeque;
-import java.util.Iterator;
-import java.util.NoSuchElementException;
 import java.util.Queue;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -16,6 +15,7 @@ import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.rdd.RDD;
 import org.apache.spark.shuffle.ShuffleHandle;
 import org.apache.spark.shuffle.ShuffleReader;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a shuffle in the order of its map tasks, a few of them at a time. Spark's own reader returns values as they
@@ -60,7 +60,7 @@ final class OrderedShuffleRdd<V> extends CustomRdd<V> {
     }
 
     /** Fetches the next map tasks' values only when the previous ones have all been taken. */
-    private final class Values implements Iterator<V> {
+    private final class Values extends AbstractIterator<V> {
         private final int partition;
         private final TaskContext task;
         private final Queue<V> fetched = new ArrayDeque<>();
@@ -72,21 +72,13 @@ final class OrderedShuffleRdd<V> extends CustomRdd<V> {
         }
 
         @Override
-        public boolean hasNext() {
+        protected @Nullable V computeNext() {
             while (fetched.isEmpty() && nextMapTask < mapTasks) {
                 int from = nextMapTask;
                 nextMapTask += Math.min(atOnce, mapTasks - from);
                 fetch(from, nextMapTask);
             }
-            return !fetched.isEmpty();
-        }
-
-        @Override
-        public V next() {
-            if (!hasNext()) {
-                throw new NoSuchElementException();
-            }
-            return fetched.remove();
+            return fetched.isEmpty() ? endOfData() : fetched.remove();
         }
 
         private void fetch(int from, int to) {

@@ -2,10 +2,12 @@ package org.waggle.driver.spark;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
+import org.apache.spark.HashPartitioner;
 import org.apache.spark.SparkEnv;
 import org.apache.spark.TaskContext;
 import org.apache.spark.api.java.JavaFutureAction;
@@ -37,6 +39,11 @@ public final class Transfers {
         return Actions.run(values, new SerializeAll<>()).stream()
                 .flatMap(bytes -> Transfers.<List<T>>deserialize(bytes).stream())
                 .toList();
+    }
+
+    /** Returns all values, sorted on the driver. Equal ones keep the order of the partitions. */
+    public static <T> List<T> collectSorted(JavaRDD<T> values, Comparator<T> order) {
+        return collect(values).stream().sorted(order).toList();
     }
 
     /** As {@link #collect}, with a concurrent job for each RDD. */
@@ -105,6 +112,12 @@ public final class Transfers {
         }
     }
 
+    /** Unpersists an RDD and deletes the shuffles that it was computed from, without waiting. */
+    public static void discard(JavaRDD<?> persisted) {
+        unpersist(persisted, false);
+        persisted.rdd().cleanShuffleDependencies(false);
+    }
+
     private static void remove(JavaRDD<?> persisted, boolean blocking) {
         if (persisted.rdd().isLocallyCheckpointed()) {
             persisted.context().unpersistRDD(persisted.id(), blocking);
@@ -118,7 +131,8 @@ public final class Transfers {
         return shuffle(JavaPairRDD.fromJavaRDD(batches), new Shuffle() {
             @Override
             public <V> JavaRDD<V> apply(JavaPairRDD<Integer, V> pairs) {
-                return pairs.partitionBy(new IndexPartitioner(partitions)).values();
+                // An integer is its own hash code.
+                return pairs.partitionBy(new HashPartitioner(partitions)).values();
             }
         });
     }

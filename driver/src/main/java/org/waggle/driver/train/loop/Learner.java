@@ -1,6 +1,6 @@
 package org.waggle.driver.train.loop;
 
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -176,11 +176,7 @@ public final class Learner {
             }
             squares[layout.node(partial.index())] += partial.squaredNorm();
         }
-        List<Double> norms = new ArrayList<>();
-        for (double square : squares) {
-            norms.add(Math.sqrt(square));
-        }
-        return norms;
+        return Arrays.stream(squares).map(Math::sqrt).boxed().toList();
     }
 
     private String parameter(ReducedShard.Partial partial) {

@@ -51,8 +51,7 @@ public record Experience(
 
     @Override
     public void close() {
-        Transfers.unpersist(items, false);
-        items.rdd().cleanShuffleDependencies(false);
+        Transfers.discard(items);
         source.close();
     }
 }

@@ -275,11 +275,9 @@ public record TrainingPlan(
         }
 
         List<BatchTotals> totals() {
-            List<BatchTotals> totals = new ArrayList<>();
-            for (long[] sum : sums) {
-                totals.add(new BatchTotals(sum[0], sum[1], sum[2], layout.maxTokens()));
-            }
-            return totals;
+            return Stream.of(sums)
+                    .map(sum -> new BatchTotals(sum[0], sum[1], sum[2], layout.maxTokens()))
+                    .toList();
         }
     }
 }

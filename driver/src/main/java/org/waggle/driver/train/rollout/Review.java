@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.broadcast.Broadcast;
 import org.waggle.common.arrow.ScoredGroupCodec;
 import org.waggle.common.data.Attachment;
@@ -84,14 +85,11 @@ public final class Review {
 
     private static List<Found> collect(
             Broadcast<NodeModels> nodes, Scored scored, List<Sample> shown, List<String> stops) {
-        return Transfers.collect(scored.batches()
-                        .map(batch -> ScoredGroupCodec.decode(batch).stream()
-                                .map(group -> examine(nodes.value(), group, shown, stops))
-                                .toList()))
-                .stream()
-                .flatMap(List::stream)
-                .sorted(Comparator.comparing(Found::group))
-                .toList();
+        JavaRDD<Found> found = scored.batches()
+                .flatMap(batch -> ScoredGroupCodec.decode(batch).stream()
+                        .map(group -> examine(nodes.value(), group, shown, stops))
+                        .iterator());
+        return Transfers.collectSorted(found, Comparator.comparing(Found::group));
     }
 
     private static Found examine(NodeModels nodes, ScoredGroup scored, List<Sample> shown, List<String> stops) {

@@ -62,14 +62,11 @@ public record ScriptScoring(ScriptChannel script, String attempt) {
         if (functions.stream().allMatch(own -> own.calls().isEmpty())) {
             return workers;
         }
-        List<Arguments> all = Transfers.collect(groups.flatMap(batch -> GroupCodec.decode(batch).stream()
-                        .flatMap(group -> functions
-                                .get(owner(group.id(), functions.size()))
-                                .arguments(group))
-                        .iterator()))
-                .stream()
-                .sorted(Comparator.comparing(Arguments::group))
-                .toList();
+        JavaRDD<Arguments> ofGroups = groups.flatMap(batch -> GroupCodec.decode(batch).stream()
+                .flatMap(group ->
+                        functions.get(owner(group.id(), functions.size())).arguments(group))
+                .iterator());
+        List<Arguments> all = Transfers.collectSorted(ofGroups, Comparator.comparing(Arguments::group));
         List<ChannelWorker> answered = new ArrayList<>();
         for (ChannelWorker worker : workers) {
             int index = answered.size();

@@ -115,10 +115,9 @@ public record GradientStage(RunContext context) {
                         },
                         true),
                 StorageLevel.MEMORY_AND_DISK());
-        List<ReducedShard.Partial> partials =
-                Transfers.collect(context.taskResources().withoutGpu(reduced.map(ReducedShard::partial))).stream()
-                        .sorted(Comparator.comparingInt(ReducedShard.Partial::index))
-                        .toList();
+        List<ReducedShard.Partial> partials = Transfers.collectSorted(
+                context.taskResources().withoutGpu(reduced.map(ReducedShard::partial)),
+                Comparator.comparingInt(ReducedShard.Partial::index));
         return new Gradient(reduced, partials, () -> transfer.finish(context.spark(), context.taskResources()));
     }
 
@@ -168,8 +167,7 @@ public record GradientStage(RunContext context) {
 
         @Override
         public void close() {
-            Transfers.unpersist(shards, false);
-            shards.rdd().cleanShuffleDependencies(false);
+            Transfers.discard(shards);
         }
     }
 }

@@ -103,13 +103,10 @@ public final class ScoreStage {
 
     /** Collects the summaries of scored groups on the driver, sorted by id. */
     public static List<GroupSummary> summaries(JavaRDD<ArrowBatch> scored) {
-        List<GroupSummary> all = new ArrayList<>();
-        Transfers.collect(scored.map(batch -> ScoredGroupCodec.decode(batch).stream()
-                        .map(ScoredGroup::summary)
-                        .toList()))
-                .forEach(all::addAll);
-        all.sort(Comparator.comparing(GroupSummary::id));
-        return all;
+        JavaRDD<GroupSummary> summaries = scored.flatMap(batch -> ScoredGroupCodec.decode(batch).stream()
+                .map(ScoredGroup::summary)
+                .iterator());
+        return Transfers.collectSorted(summaries, Comparator.comparing(GroupSummary::id));
     }
 
     /**
@@ -165,8 +162,7 @@ public final class ScoreStage {
 
         @Override
         public void close() {
-            Transfers.unpersist(batches, false);
-            batches.rdd().cleanShuffleDependencies(false);
+            Transfers.discard(batches);
             parts.forEach(Scored::close);
             others.run();
         }

@@ -86,10 +86,8 @@ final class ExchangeStage {
 
         @Override
         public void close() {
-            for (JavaRDD<?> kept : List.of(batches, judged)) {
-                Transfers.unpersist(kept, false);
-                kept.rdd().cleanShuffleDependencies(false);
-            }
+            Transfers.discard(batches);
+            Transfers.discard(judged);
         }
     }
 
@@ -109,9 +107,7 @@ final class ExchangeStage {
                                 .iterator(),
                         true)),
                 context.storage());
-        List<Report> reports = Transfers.collect(judged.map(Tuple2::_1)).stream()
-                .sorted(Comparator.comparingInt(Report::node))
-                .toList();
+        List<Report> reports = Transfers.collectSorted(judged.map(Tuple2::_1), Comparator.comparingInt(Report::node));
         return new Taken(judged.map(Tuple2::_2), reports, judged);
     }
 

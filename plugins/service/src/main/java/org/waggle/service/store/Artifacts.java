@@ -3,8 +3,6 @@ package org.waggle.service.store;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
-import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.List;
@@ -127,9 +125,8 @@ public record Artifacts(SparkSession spark, Path run) {
         for (Path file : files) {
             digest.update(DigestUtils.sha256(file.getName()));
             Storage.reading(file, () -> {
-                try (InputStream in =
-                        new DigestInputStream(storage.fileSystem(file).open(file), digest)) {
-                    return in.transferTo(OutputStream.nullOutputStream());
+                try (InputStream in = storage.fileSystem(file).open(file)) {
+                    return DigestUtils.updateDigest(digest, in);
                 }
             });
         }

@@ -27,8 +27,7 @@ public final class CpuStage {
         context.describe("CPU self-test");
         Modality model = context.specs().get(0).modality();
         EngineRecipe engine = context.engine();
-        Transfers.collect(context.spark()
-                        .parallelize(List.of(0), 1)
+        Transfers.collect(Transfers.indices(context.spark(), 1)
                         .flatMap(any -> TaskGpus.ofTask().isPresent()
                                 ? List.<String>of().iterator()
                                 : notes(model, engine, sampling).iterator()))

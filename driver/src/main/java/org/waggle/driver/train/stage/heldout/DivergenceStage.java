@@ -6,7 +6,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.stream.IntStream;
 import org.apache.spark.api.java.JavaRDD;
 import org.waggle.common.arrow.ArrowBatch;
 import org.waggle.common.arrow.GroupCodec;
@@ -60,14 +59,9 @@ public record DivergenceStage(RunContext context, PhaseRecipe phase, Policies po
 
     /** Evaluates the first {@code examples} held-out prompts of a task, and returns the {@link #METRICS}, [nodes]. */
     public List<SortedMap<String, Measurement>> run(Task task, long examples) {
-        List<RolloutRequest> requests = context
-                .each(node -> IntStream.range(0, Math.toIntExact(examples))
-                        .mapToObj(problem -> new RolloutRequest(new GroupId(1, node, problem), problem, 0, 1, 0)))
-                .stream()
-                .flatMap(own -> own)
-                .toList();
-        List<Measured> all = new HeldOutSampling(context)
-                .run(worker(task), requests, policies, comparison(), DivergenceStage::collect);
+        HeldOutSampling sampling = new HeldOutSampling(context);
+        List<RolloutRequest> requests = sampling.requests(1, Math.toIntExact(examples), 1);
+        List<Measured> all = sampling.run(worker(task), requests, policies, comparison(), DivergenceStage::collect);
         return context.each(node -> means(all.stream()
                 .filter(each -> each.id().node() == node && each.tokens() > 0)
                 .toList()));
@@ -95,12 +89,9 @@ public record DivergenceStage(RunContext context, PhaseRecipe phase, Policies po
     }
 
     private static List<Measured> collect(JavaRDD<ArrowBatch> groups) {
-        return Transfers.collect(groups.map(batch ->
-                        GroupCodec.decode(batch).stream().map(Measured::of).toList()))
-                .stream()
-                .flatMap(List::stream)
-                .sorted(Comparator.comparing(Measured::id))
-                .toList();
+        JavaRDD<Measured> measured = groups.flatMap(
+                batch -> GroupCodec.decode(batch).stream().map(Measured::of).iterator());
+        return Transfers.collectSorted(measured, Comparator.comparing(Measured::id));
     }
 
     /** Averages in batches as the other phases' validation does, so that the loss is that of TRL's evaluation. */

@@ -1,6 +1,5 @@
 package org.waggle.driver.train.stage.heldout;
 
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +11,6 @@ import java.util.stream.Collectors;
 import org.apache.spark.api.java.JavaRDD;
 import org.waggle.common.arrow.ArrowBatch;
 import org.waggle.common.arrow.GroupCodec;
-import org.waggle.common.data.GroupId;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
 import org.waggle.common.recipe.Recipe;
@@ -31,7 +29,6 @@ import org.waggle.executor.model.Model;
 import org.waggle.executor.model.policy.SlotPlanner;
 import org.waggle.executor.prompt.task.HeldOutSets;
 import org.waggle.executor.rollout.GroupSampler;
-import org.waggle.executor.rollout.RolloutRequest;
 import org.waggle.executor.rollout.RolloutWorker;
 import org.waggle.executor.rollout.SingleTurns;
 import org.waggle.executor.rollout.inference.EpisodeRunner;
@@ -135,9 +132,10 @@ public final class EvaluationStage {
                 sampler.usesRewards() ? ScoreWorker.summing(channels, sampler.rewardChannel()) : null);
         EvaluationWorker worker =
                 new EvaluationWorker(new Guarded<>("evaluator " + name, evaluator, timeout), channels);
+        long problems = Math.min(evaluator.problems(), task.size(evaluator.split(task)));
         return sampling.run(
                 roller,
-                requests(step, evaluator, task),
+                sampling.requests(step, problems, evaluator.samples()),
                 policies,
                 evaluator.usesInitialModel() ? initialScores : RolloutStage.NO_NOTES,
                 rollouts -> fold(rollouts, worker));
@@ -155,13 +153,10 @@ public final class EvaluationStage {
     private List<Measured> fold(JavaRDD<ArrowBatch> rollouts, EvaluationWorker given) {
         EvaluationWorker worker = new EvaluationWorker(
                 given.evaluator(), context.code().inScript().evaluation(given.readChannels(), rollouts));
-        List<Measured> problems = new ArrayList<>();
-        JavaRDD<List<Measured>> measured =
-                rollouts.mapPartitions(batches -> List.of(worker.measure(Batches.rows(batches, GroupCodec::decode)))
-                        .iterator());
-        Transfers.collect(context.placement().withRewardModels(measured)).forEach(problems::addAll);
-        problems.sort(Comparator.comparing(Measured::group));
-        return problems;
+        JavaRDD<Measured> measured = rollouts.mapPartitions(batches ->
+                worker.measure(Batches.rows(batches, GroupCodec::decode)).iterator());
+        return Transfers.collectSorted(
+                context.placement().withRewardModels(measured), Comparator.comparing(Measured::group));
     }
 
     private static SortedMap<String, Measurement> measurements(Evaluator evaluator, List<Measured> problems) {
@@ -199,16 +194,5 @@ public final class EvaluationStage {
         return sizes.values().stream().allMatch(size -> size == 0)
                 ? "no problems are held out, so the evaluators give no scores (set task.held-out to a number of prompts, or pass eval_dataset in Python)"
                 : fewer + " (no more are held out; see task.held-out)";
-    }
-
-    private List<RolloutRequest> requests(int step, Evaluator evaluator, Task task) {
-        long problems = Math.min(evaluator.problems(), task.size(evaluator.split(task)));
-        List<RolloutRequest> requests = new ArrayList<>();
-        for (int node = 0; node < context.specs().size(); node++) {
-            for (int i = 0; i < problems; i++) {
-                requests.add(new RolloutRequest(new GroupId(step, node, i), i, 0, evaluator.samples(), 0));
-            }
-        }
-        return requests;
     }
 }

@@ -1,9 +1,11 @@
 package org.waggle.driver.train.stage.heldout;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import org.apache.spark.api.java.JavaRDD;
 import org.waggle.common.arrow.ArrowBatch;
+import org.waggle.common.data.GroupId;
 import org.waggle.common.recipe.AuxiliaryGeneration;
 import org.waggle.common.recipe.RolloutsRecipe;
 import org.waggle.driver.spark.state.Policies;
@@ -18,6 +20,17 @@ import org.waggle.executor.rollout.RolloutWorker;
 public record HeldOutSampling(RunContext context) {
     boolean usesServers() {
         return context.servers().isPresent() && new AuxiliaryGeneration(context.recipe()).evaluatesOnServers();
+    }
+
+    /** Returns every node's requests for so many samples of each of the first problems. */
+    List<RolloutRequest> requests(int step, long problems, int samples) {
+        List<RolloutRequest> requests = new ArrayList<>();
+        for (int node = 0; node < context.specs().size(); node++) {
+            for (int i = 0; i < problems; i++) {
+                requests.add(new RolloutRequest(new GroupId(step, node, i), i, 0, samples, 0));
+            }
+        }
+        return requests;
     }
 
     /**

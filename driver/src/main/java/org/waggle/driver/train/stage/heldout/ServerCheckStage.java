@@ -1,6 +1,5 @@
 package org.waggle.driver.train.stage.heldout;
 
-import java.util.List;
 import java.util.Optional;
 import org.waggle.common.recipe.Quantization;
 import org.waggle.driver.spark.Transfers;
@@ -32,8 +31,7 @@ record ServerCheckStage(RunContext context) {
 
     private Optional<QuantizationProbe> probe(Policies policies, int[] prompt) {
         PolicyGather gather = PolicyGather.of(context, policies);
-        return Transfers.collect(context.inLanes(context.spark()
-                        .parallelize(List.of(0), 1)
+        return Transfers.collect(context.inLanes(Transfers.indices(context.spark(), 1)
                         .flatMap(task -> probeHere(gather, prompt).stream().iterator())))
                 .stream()
                 .findFirst();
