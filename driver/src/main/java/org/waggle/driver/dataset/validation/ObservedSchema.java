@@ -33,20 +33,15 @@ import org.waggle.executor.prompt.task.RowTask;
  * done in sorted order, so task retries and the order of arrival do not change the result.
  *
  * @param partitions the samples of each partition's schema, as JSON
- * @param hints the hints about each partition's rows
  * @param surveys the survey of each partition's rows
  * @param rows counts the rows for the display of progress
  */
 public record ObservedSchema(
-        CollectionAccumulator<String> partitions,
-        CollectionAccumulator<HintCounts.Count> hints,
-        CollectionAccumulator<PartitionSurvey> surveys,
-        LongAccumulator rows)
+        CollectionAccumulator<String> partitions, CollectionAccumulator<PartitionSurvey> surveys, LongAccumulator rows)
         implements Serializable {
     /** Creates an empty collector. */
     public static ObservedSchema on(JavaSparkContext spark) {
         return new ObservedSchema(
-                spark.sc().collectionAccumulator(),
                 spark.sc().collectionAccumulator(),
                 spark.sc().collectionAccumulator(),
                 ScanProgress.counter(spark, "validated"));
@@ -65,14 +60,6 @@ public record ObservedSchema(
         TaskContext.get().addTaskCompletionListener((TaskCompletionListener)
                 context -> partitions.add(schema.samples().toString()));
         return schema;
-    }
-
-    /** Returns a hint counter for the running Spark task's rows. Its counts are collected when the task ends. */
-    HintCounts hintsOfTask() {
-        HintCounts counts = new HintCounts();
-        TaskContext.get().addTaskCompletionListener((TaskCompletionListener)
-                context -> counts.all().forEach(hints::add));
-        return counts;
     }
 
     /** Returns a survey of the running task's rows, which is collected when the task ends unless it is empty. */
@@ -108,7 +95,7 @@ public record ObservedSchema(
                 .classIndices(ClassLabels.of(storage, settings, train))
                 .map(WarningKind.CLASS_INDICES::of)
                 .ifPresent(warnings::add);
-        HintCounts.totals(hints.value()).forEach(count -> warnings.add(count.warning(locations)));
+        warnings.addAll(survey.hints().warnings(locations));
         return warnings;
     }
 

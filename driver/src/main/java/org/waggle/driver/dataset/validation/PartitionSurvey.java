@@ -13,7 +13,8 @@ public record PartitionSurvey(
         Findings findings,
         RepeatedPrompts prompts,
         RewardCoverage rewards,
-        LabelBalance labels)
+        LabelBalance labels,
+        HintCounts hints)
         implements Serializable {
     /** Creates a survey of no rows. */
     PartitionSurvey(int partition, RowTask settings) {
@@ -23,7 +24,8 @@ public record PartitionSurvey(
                 new Findings(),
                 new RepeatedPrompts(),
                 new RewardCoverage(),
-                new LabelBalance());
+                new LabelBalance(),
+                new HintCounts());
     }
 
     void count(Problem problem, RowStatus status, RequiredColumns required) {
@@ -39,7 +41,7 @@ public record PartitionSurvey(
     }
 
     boolean isEmpty() {
-        return rewards.rows() == 0;
+        return rewards.rows() == 0 && hints.isEmpty();
     }
 
     /** Adds the survey of later rows. */
@@ -49,5 +51,6 @@ public record PartitionSurvey(
         prompts.addAll(later.prompts);
         rewards.addAll(later.rewards);
         labels.addAll(later.labels);
+        hints.addAll(later.hints);
     }
 }

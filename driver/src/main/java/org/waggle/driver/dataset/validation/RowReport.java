@@ -27,13 +27,8 @@ record RowReport(
      * @param preview the row's columns that were not decoded
      * @param examined the row as one of {@link ValidatedRows}
      */
-    void add(
-            JsonNode row,
-            JsonNode preview,
-            Row examined,
-            HintCounts hints,
-            PartitionSurvey survey,
-            Supplier<Row> place) {
+    void add(JsonNode row, JsonNode preview, Row examined, PartitionSurvey survey, Supplier<Row> place) {
+
         Problem problem = ValidatedRows.problem(examined);
         DataRules rules = DataRules.of(settings, required, model);
         Map<RowHint, String> texts = new EnumMap<>(RowHint.class);
@@ -42,7 +37,7 @@ record RowReport(
             texts.put(RowHint.ATTENTION_MASK, RowTask.ATTENTION_MASK);
         }
         texts.replaceAll((hint, detail) -> hint.text(detail, model.name()));
-        hints.add(texts, place);
+        survey.hints().add(texts, place);
         try {
             if (rules.surveysRows()) {
                 survey.count(problem, ValidatedRows.status(examined), required);

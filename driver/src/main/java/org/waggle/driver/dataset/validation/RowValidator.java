@@ -69,8 +69,7 @@ public record RowValidator(
     @Override
     public Iterator<Row> call(Iterator<Row> rows) {
         RowLocation location = new RowLocation(hadoop.open());
-        Observers observers = new Observers(
-                observed.ofTask(), observed.hintsOfTask(), observed.surveyOfTask(settings), new BadRows());
+        Observers observers = new Observers(observed.ofTask(), observed.surveyOfTask(settings), new BadRows());
         RowFilters filters = new RowFilters(required.consumers());
         Iterable<Row> all = () -> rows;
         return filters.finished(StreamSupport.stream(all.spliterator(), false)
@@ -82,7 +81,7 @@ public record RowValidator(
     }
 
     /** What a task collects about its rows. */
-    private record Observers(Schema schema, HintCounts hints, PartitionSurvey survey, BadRows bad) {}
+    private record Observers(Schema schema, PartitionSurvey survey, BadRows bad) {}
 
     private Supplier<Row> counted(Supplier<Row> started) {
         return () -> {
@@ -127,7 +126,7 @@ public record RowValidator(
                 && !required.consumers().phases().isEmpty()
                 && ValidatedRows.status(examined).isKept()) {
             new RowReport(settings, required, model.value(), decoder, this::tokens)
-                    .add(decoded, ColumnPreview.of(row), examined, observers.hints(), observers.survey(), place);
+                    .add(decoded, ColumnPreview.of(row), examined, observers.survey(), place);
         }
     }
 
