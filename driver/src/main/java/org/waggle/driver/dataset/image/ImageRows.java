@@ -19,7 +19,7 @@ import org.waggle.driver.dataset.source.MediaReferences;
  * @param references reads the files
  */
 public record ImageRows(RowDecoder decoder, Map<String, String> columns, MediaReferences references)
-        implements RowDecoder {
+        implements RowDecoder.Wrapper {
     public ImageRows {
         columns = new TreeMap<>(columns);
     }
@@ -28,20 +28,5 @@ public record ImageRows(RowDecoder decoder, Map<String, String> columns, MediaRe
     public JsonNode decode(Row row) throws BadRow {
         String file = row.schema().getFieldIndex(RowColumns.FILE).isDefined() ? row.getAs(RowColumns.FILE) : "";
         return new ImageExtraction((ObjectNode) decoder.decode(row), references, file).of(columns);
-    }
-
-    @Override
-    public boolean isBlank(Row row) {
-        return decoder.isBlank(row);
-    }
-
-    @Override
-    public boolean hasStructArguments() {
-        return decoder.hasStructArguments();
-    }
-
-    @Override
-    public ObjectNode typed(Row row) {
-        return decoder.typed(row);
     }
 }

@@ -31,7 +31,7 @@ import org.waggle.executor.text.tokenizer.ReservedExtra;
  * @param classNames the prompts that the prompt column's indices stand for; empty if it holds the prompts
  */
 public record MediaRows(RowDecoder decoder, RowTask settings, MediaReferences references, List<String> classNames)
-        implements RowDecoder {
+        implements RowDecoder.Wrapper {
     @Override
     public JsonNode decode(Row row) throws BadRow {
         ObjectNode columns = (ObjectNode) decoder.decode(row);
@@ -72,16 +72,6 @@ public record MediaRows(RowDecoder decoder, RowTask settings, MediaReferences re
         return ColumnPath.step(RowValues.names(row), settings.columns().getOrDefault(role, ""))
                 .filter(step -> step.rest().isEmpty())
                 .map(ColumnPath.Step::column);
-    }
-
-    @Override
-    public boolean isBlank(Row row) {
-        return decoder.isBlank(row);
-    }
-
-    @Override
-    public ObjectNode typed(Row row) {
-        return decoder.typed(row);
     }
 
     /** In an image folder, names a problem after its file, and gives rewards the other columns as text. */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.Serializable;
+import java.util.Optional;
 import org.apache.spark.sql.Row;
 import org.waggle.common.data.Problem;
 import org.waggle.driver.dataset.format.Fingerprint;
@@ -13,6 +14,15 @@ import org.waggle.driver.dataset.schema.BadRow;
 public interface RowDecoder extends Serializable {
     /** Returns the row as a JSON object that maps column names to strings, numbers, booleans or nested values. */
     JsonNode decode(Row row) throws BadRow;
+
+    /** Decodes a row; empty if it is invalid. {@code task.invalid} decides about it when the snapshot is written. */
+    default Optional<JsonNode> tryDecode(Row row) {
+        try {
+            return Optional.of(decode(row));
+        } catch (BadRow e) {
+            return Optional.empty();
+        }
+    }
 
     /** Returns whether the row holds no data, as with an empty line. */
     default boolean isBlank(Row row) {
@@ -48,5 +58,26 @@ public interface RowDecoder extends Serializable {
      */
     default Fingerprint question(Problem problem, Fingerprint ofText) {
         return ofText;
+    }
+
+    /** A decoder that adds to what another one reads. */
+    interface Wrapper extends RowDecoder {
+        /** Returns the decoder that reads the columns. */
+        RowDecoder decoder();
+
+        @Override
+        default boolean isBlank(Row row) {
+            return decoder().isBlank(row);
+        }
+
+        @Override
+        default boolean hasStructArguments() {
+            return decoder().hasStructArguments();
+        }
+
+        @Override
+        default ObjectNode typed(Row row) {
+            return decoder().typed(row);
+        }
     }
 }

@@ -28,7 +28,7 @@ import org.waggle.executor.prompt.task.RowTask;
  * @param decoder reads the simplified columns
  * @param schema the Spark schema of the exact values, as JSON
  */
-public record TypedRow(RowDecoder decoder, String schema) implements RowDecoder {
+public record TypedRow(RowDecoder decoder, String schema) implements RowDecoder.Wrapper {
     /** The name of the Spark column that {@link #column} builds. */
     public static final String VALUES = "waggle_values";
 
@@ -74,11 +74,6 @@ public record TypedRow(RowDecoder decoder, String schema) implements RowDecoder 
     @Override
     public JsonNode decode(Row row) throws BadRow {
         return decoder.decode(row);
-    }
-
-    @Override
-    public boolean hasStructArguments() {
-        return decoder.hasStructArguments();
     }
 
     @Override

@@ -127,19 +127,14 @@ record PartitionColumns(Map<String, DataType> types) implements Serializable {
         }
     }
 
-    private record Decoder(RowDecoder lines, PartitionColumns columns) implements RowDecoder {
+    private record Decoder(RowDecoder decoder, PartitionColumns columns) implements RowDecoder.Wrapper {
         @Override
         public JsonNode decode(Row row) throws BadRow {
-            ObjectNode decoded = (ObjectNode) lines.decode(row);
+            ObjectNode decoded = (ObjectNode) decoder.decode(row);
             columns.values(URI.create(row.getAs(RowColumns.FILE)))
                     .properties()
                     .forEach(column -> decoded.putIfAbsent(column.getKey(), column.getValue()));
             return decoded;
-        }
-
-        @Override
-        public boolean isBlank(Row row) {
-            return lines.isBlank(row);
         }
     }
 }

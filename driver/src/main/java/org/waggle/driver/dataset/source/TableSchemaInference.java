@@ -31,7 +31,6 @@ import org.waggle.driver.dataset.reader.JsonColumns;
 import org.waggle.driver.dataset.reader.ReadFailure;
 import org.waggle.driver.dataset.reader.RowColumns;
 import org.waggle.driver.dataset.reader.RowDecoder;
-import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.driver.spark.Transfers;
 import org.waggle.executor.prompt.task.Table;
@@ -136,13 +135,7 @@ public final class TableSchemaInference {
     }
 
     private static void decode(Iterator<Row> rows, RowDecoder decoder, Consumer<JsonNode> consumer) {
-        rows.forEachRemaining(row -> {
-            try {
-                consumer.accept(decoder.decode(row));
-            } catch (BadRow e) {
-                // task.invalid decides about this row when the snapshot is written.
-            }
-        });
+        rows.forEachRemaining(row -> decoder.tryDecode(row).ifPresent(consumer));
     }
 
     /** Returns the schema of each partition of a JSON column. */

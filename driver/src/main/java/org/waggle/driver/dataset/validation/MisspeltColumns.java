@@ -3,8 +3,6 @@ package org.waggle.driver.dataset.validation;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
-import org.apache.spark.sql.Row;
 import org.waggle.common.failure.RunException;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.ColumnPath;
@@ -22,7 +20,9 @@ public record MisspeltColumns(Source source, RowTask settings) {
      * @param empty the recipe's names for the columns in which no problem has a value
      */
     public void refuse(Collection<String> empty) {
-        List<JsonNode> rows = first();
+        List<JsonNode> rows = source.rows().takeAsList(FIRST_ROWS).stream()
+                .flatMap(row -> source.decoder().tryDecode(row).stream())
+                .toList();
         for (String name : empty) {
             String column = settings.columns().getOrDefault(name, name);
             if (!rows.isEmpty() && rows.stream().allMatch(row -> lacks(row, column))) {
@@ -30,21 +30,6 @@ public record MisspeltColumns(Source source, RowTask settings) {
                         "Cannot read %s: no row has columns.%s: %s",
                         Table.described(settings.path()), name, reason(rows.get(0), column));
             }
-        }
-    }
-
-    private List<JsonNode> first() {
-        return source.rows().takeAsList(FIRST_ROWS).stream()
-                .flatMap(row -> decoded(row).stream())
-                .toList();
-    }
-
-    /** Decodes a row, or returns empty if it is unreadable. Such rows have already been counted as invalid. */
-    private Optional<JsonNode> decoded(Row row) {
-        try {
-            return Optional.of(source.decoder().decode(row));
-        } catch (BadRow e) {
-            return Optional.empty();
         }
     }
 

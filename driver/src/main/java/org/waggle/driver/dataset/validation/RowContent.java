@@ -20,76 +20,12 @@ import org.waggle.executor.prompt.task.RowTask;
 /** What the rows of a dataset hold. */
 public enum RowContent {
     /** Text only. This includes prompt-only datasets for image models. */
-    TEXT {
-        @Override
-        public RowDecoder decoder(Storage storage, RowTask settings, Source source, DataOrigin origin) {
-            return source.decoder();
-        }
-
-        @Override
-        public List<String> files(Storage storage, Dataset settings, DataOrigin train, List<DataOrigin> heldOut) {
-            return FileSummary.of(storage, settings, train, heldOut, false).lines();
-        }
-
-        @Override
-        public String format(RowTask settings, Schema schema) {
-            return DatasetFormats.name(schema, settings.columns());
-        }
-
-        @Override
-        public boolean isStored(String column) {
-            return true;
-        }
-    },
+    TEXT,
     /** Text whose prompts may show images. */
-    TEXT_WITH_IMAGES {
-        @Override
-        public RowDecoder decoder(Storage storage, RowTask settings, Source source, DataOrigin origin) {
-            return new ImageRows(source.decoder(), settings.columns(), new MediaReferences(storage, settings));
-        }
-
-        @Override
-        public List<String> files(Storage storage, Dataset settings, DataOrigin train, List<DataOrigin> heldOut) {
-            return MEDIA.files(storage, settings, train, heldOut);
-        }
-
-        @Override
-        public String format(RowTask settings, Schema schema) {
-            return TEXT.format(settings, schema) + (schema.names().contains(RowImages.COLUMN) ? ", with images" : "");
-        }
-
-        @Override
-        public boolean isStored(String column) {
-            return true;
-        }
-    },
+    TEXT_WITH_IMAGES,
 
     /** Images or other media as completions. */
-    MEDIA {
-        @Override
-        public RowDecoder decoder(Storage storage, RowTask settings, Source source, DataOrigin origin) {
-            return new MediaRows(
-                    source.decoder(),
-                    settings,
-                    new MediaReferences(storage, settings),
-                    ClassLabels.ofPrompt(storage, settings, origin));
-        }
-
-        @Override
-        public List<String> files(Storage storage, Dataset settings, DataOrigin train, List<DataOrigin> heldOut) {
-            return FileSummary.of(storage, settings, train, heldOut, true).lines();
-        }
-
-        @Override
-        public String format(RowTask settings, Schema schema) {
-            return "".equals(settings.columns().get(RowTask.PROMPT)) ? "images without prompts" : "images with prompts";
-        }
-
-        @Override
-        public boolean isStored(String column) {
-            return !column.isEmpty();
-        }
-    };
+    MEDIA;
 
     /** Infers whether rows hold text or media from the task's settings alone, for use when no model is given. */
     public static RowContent of(RowTask settings) {
@@ -108,14 +44,36 @@ public enum RowContent {
     }
 
     /** Returns the decoder of a source's rows. */
-    public abstract RowDecoder decoder(Storage storage, RowTask settings, Source source, DataOrigin origin);
+    public RowDecoder decoder(Storage storage, RowTask settings, Source source, DataOrigin origin) {
+        return switch (this) {
+            case TEXT -> source.decoder();
+            case TEXT_WITH_IMAGES ->
+                new ImageRows(source.decoder(), settings.columns(), new MediaReferences(storage, settings));
+            case MEDIA ->
+                new MediaRows(
+                        source.decoder(),
+                        settings,
+                        new MediaReferences(storage, settings),
+                        ClassLabels.ofPrompt(storage, settings, origin));
+        };
+    }
 
     /** Lists the files that are trained on, held out and skipped. */
-    public abstract List<String> files(Storage storage, Dataset settings, DataOrigin train, List<DataOrigin> heldOut);
+    public List<String> files(Storage storage, Dataset settings, DataOrigin train, List<DataOrigin> heldOut) {
+        return FileSummary.of(storage, settings, train, heldOut, this != TEXT).lines();
+    }
 
     /** Names the dataset's format for the user. */
-    public abstract String format(RowTask settings, Schema schema);
+    public String format(RowTask settings, Schema schema) {
+        if (this == MEDIA) {
+            return "".equals(settings.columns().get(RowTask.PROMPT)) ? "images without prompts" : "images with prompts";
+        }
+        boolean hasImages = this == TEXT_WITH_IMAGES && schema.names().contains(RowImages.COLUMN);
+        return DatasetFormats.name(schema, settings.columns()) + (hasImages ? ", with images" : "");
+    }
 
     /** Returns whether a column comes from the data, and was not added by the decoder. */
-    public abstract boolean isStored(String column);
+    public boolean isStored(String column) {
+        return this != MEDIA || !column.isEmpty();
+    }
 }
