@@ -1,24 +1,16 @@
 package org.waggle.driver.dataset.imagefolder;
 
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Pattern;
-import org.apache.hadoop.fs.Path;
-import org.apache.parquet.ParquetRuntimeException;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.layout.DataFile;
 import org.waggle.driver.dataset.reader.DataRecord;
-import org.waggle.driver.dataset.reader.FilePart;
 import org.waggle.driver.dataset.reader.FileRecords;
 import org.waggle.driver.dataset.reader.LineDecoder;
-import org.waggle.driver.dataset.reader.ParquetRecords;
-import org.waggle.driver.dataset.reader.ReadFailure;
 import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.executor.prompt.task.DataFormat;
 
@@ -68,7 +60,9 @@ record ImageMetadata(DataFile file, List<DataRecord> records, Schema schema, Str
      * @throws RunException if the file cannot be read, or has any other extension and names no images
      */
     static Optional<ImageMetadata> read(Storage storage, DataFile file) {
-        List<DataRecord> records = records(storage, file);
+        DataFormat format = format(file.status().getPath().getName()).orElseThrow();
+        List<DataRecord> records = new ArrayList<>();
+        FileRecords.read(storage, format, file.status(), column -> true, Long.MAX_VALUE, records::add);
         Schema schema = new Schema();
         records.forEach(record -> schema.add(LineDecoder.parsedOrMissing(record.text())));
         Optional<String> column = new ImageColumns(schema).fileName();
@@ -81,31 +75,6 @@ record ImageMetadata(DataFile file, List<DataRecord> records, Schema schema, Str
                             : "it has: " + String.join(", ", schema.names()) + "; a CSV file needs a header line");
         }
         return column.map(name -> new ImageMetadata(file, records, schema, name));
-    }
-
-    private static List<DataRecord> records(Storage storage, DataFile file) {
-        List<DataRecord> records = new ArrayList<>();
-        for (FilePart part : FilePart.split(file.status(), Long.MAX_VALUE)) {
-            try (DataRecord.Reader reader = open(storage, part)) {
-                for (DataRecord record = reader.next(); record != null; record = reader.next()) {
-                    records.add(record);
-                }
-            } catch (IOException | ParquetRuntimeException e) {
-                throw ReadFailure.unreadable(part.path(), e);
-            }
-        }
-        return records;
-    }
-
-    private static DataRecord.Reader open(Storage storage, FilePart part) throws IOException {
-        Path path = part.path();
-        DataFormat format = format(path.getName()).orElseThrow();
-        if (format == DataFormat.PARQUET) {
-            return new ParquetRecords(storage, path, column -> true);
-        }
-        SerializableStorage hadoop = new SerializableStorage(storage.configuration());
-        return Optional.ofNullable(new FileRecords(format, Set.of(), hadoop, List.of()).open(storage, part))
-                .orElseThrow();
     }
 
     /** Whether a column has the prompts. */

@@ -1,26 +1,17 @@
 package org.waggle.driver.dataset.layout;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.hadoop.fs.FileStatus;
-import org.apache.parquet.ParquetRuntimeException;
 import org.apache.parquet.schema.LogicalTypeAnnotation;
 import org.apache.parquet.schema.Type;
-import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.dataset.reader.DataRecord;
-import org.waggle.driver.dataset.reader.FilePart;
 import org.waggle.driver.dataset.reader.FileRecords;
 import org.waggle.driver.dataset.reader.LineDecoder;
 import org.waggle.driver.dataset.reader.ParquetFiles;
-import org.waggle.driver.dataset.reader.ParquetRecords;
-import org.waggle.driver.dataset.reader.ReadFailure;
 import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.executor.prompt.task.DataFormat;
 
@@ -34,7 +25,7 @@ public record FirstRows(Storage storage, DataFormat format, FileStatus file) {
         if (format == DataFormat.PARQUET) {
             return schema.addTypes(ParquetFiles.types(storage, file.getPath()));
         }
-        read(this::records, schema::add);
+        read(column -> true, schema::add);
         return schema;
     }
 
@@ -44,7 +35,7 @@ public record FirstRows(Storage storage, DataFormat format, FileStatus file) {
             return test.test(schema().samples());
         }
         List<Boolean> results = new ArrayList<>();
-        read(this::records, row -> results.add(test.test(row)));
+        read(column -> true, row -> results.add(test.test(row)));
         return results.contains(true);
     }
 
@@ -54,32 +45,17 @@ public record FirstRows(Storage storage, DataFormat format, FileStatus file) {
         Predicate<Type> isNames = type -> type.getName().equals(column)
                 && LogicalTypeAnnotation.stringType().equals(type.getLogicalTypeAnnotation());
         List<String> values = new ArrayList<>();
-        read(
-                () -> format == DataFormat.PARQUET ? new ParquetRecords(storage, file.getPath(), isNames) : records(),
-                row -> values.add(row.path(column).asText().strip()));
+        read(isNames, row -> values.add(row.path(column).asText().strip()));
         return values.stream().filter(DataFormat.IMAGES::fits).toList();
     }
 
-    private DataRecord.Reader records() throws IOException {
-        FilePart whole = FilePart.split(file, Long.MAX_VALUE).get(0);
-        SerializableStorage hadoop = new SerializableStorage(storage.configuration());
-        return Objects.requireNonNull(new FileRecords(format, Set.of(), hadoop, List.of()).open(storage, whole));
-    }
-
-    private void read(Storage.Work<DataRecord.Reader> records, Consumer<JsonNode> consumer) {
-        if (file.getLen() == 0) {
-            return;
-        }
-        try (DataRecord.Reader reader = records.run()) {
-            for (int i = 0; i < MAX_ROWS; i++) {
-                DataRecord record = reader.next();
-                if (record == null) {
-                    return;
-                }
-                consumer.accept(LineDecoder.parsedOrMissing(record.text()));
-            }
-        } catch (IOException | ParquetRuntimeException e) {
-            throw ReadFailure.unreadable(file.getPath(), e);
-        }
+    private void read(Predicate<Type> isWanted, Consumer<JsonNode> consumer) {
+        FileRecords.read(
+                storage,
+                format,
+                file,
+                isWanted,
+                MAX_ROWS,
+                record -> consumer.accept(LineDecoder.parsedOrMissing(record.text())));
     }
 }

@@ -9,8 +9,14 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
+import org.apache.parquet.ParquetRuntimeException;
+import org.apache.parquet.schema.Type;
 import org.apache.spark.TaskContext;
 import org.apache.spark.api.java.function.MapPartitionsFunction;
 import org.apache.spark.sql.Row;
@@ -45,6 +51,40 @@ public record FileRecords(DataFormat format, Set<String> wanted, SerializableSto
         Rows rows = new Rows(parts, hadoop.open());
         TaskContext.get().addTaskCompletionListener((TaskCompletionListener) context -> rows.close());
         return rows;
+    }
+
+    /**
+     * Passes on the first records of a file of any format, without Spark.
+     *
+     * @param isWanted selects the top-level columns of a Parquet file
+     * @throws org.waggle.common.failure.RunException if the file cannot be read
+     */
+    public static void read(
+            Storage storage,
+            DataFormat format,
+            FileStatus file,
+            Predicate<Type> isWanted,
+            long maxRecords,
+            Consumer<DataRecord> consumer) {
+        if (file.getLen() == 0) {
+            return;
+        }
+        FileRecords records =
+                new FileRecords(format, Set.of(), new SerializableStorage(storage.configuration()), List.of());
+        FilePart whole = FilePart.split(file, Long.MAX_VALUE).get(0);
+        try (DataRecord.Reader reader = format == DataFormat.PARQUET
+                ? new ParquetRecords(storage, file.getPath(), isWanted)
+                : Objects.requireNonNull(records.open(storage, whole))) {
+            for (long i = 0; i < maxRecords; i++) {
+                DataRecord record = reader.next();
+                if (record == null) {
+                    return;
+                }
+                consumer.accept(record);
+            }
+        } catch (IOException | ParquetRuntimeException e) {
+            throw ReadFailure.unreadable(file.getPath(), e);
+        }
     }
 
     /** Opens the records that start in a part. Returns null for all but the first part of an unsplittable file. */

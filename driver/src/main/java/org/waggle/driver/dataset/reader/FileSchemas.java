@@ -37,7 +37,8 @@ public record FileSchemas(
     /** Returns the schema of all rows. */
     public Schema all() {
         return scans.filter(any -> files.stream().mapToLong(FileStatus::getLen).sum() > SMALL_BYTES)
-                .map(cluster -> cluster.detectingColumns(path, this::inTasks))
+                .map(cluster -> cluster.detectingColumns(
+                        path, session -> ReadFailure.translating(path, () -> inTasks(session))))
                 .orElseGet(this::inProcess);
     }
 
@@ -54,16 +55,11 @@ public record FileSchemas(
     private Schema inTasks(SparkSession session) {
         JavaSparkContext spark = JavaSparkContext.fromSparkContext(session.sparkContext());
         Schema schema = new Schema();
-        try {
-            List<FilePart> parts = parts(new DriverFiles(spark).readable(files));
-            FileRecords records =
-                    new FileRecords(format, Set.of(), new SerializableStorage(HadoopSettings.of(session)), List.of());
-            LongAccumulator rows = ScanProgress.counter(spark, "read");
-            OnExecutor.forEach(spark, parts, part -> scan(records, part, rows)).forEach(schema::addAll);
-        } catch (Exception e) {
-            // Scala does not declare its checked exceptions.
-            throw ReadFailure.of(path, e);
-        }
+        List<FilePart> parts = parts(new DriverFiles(spark).readable(files));
+        FileRecords records =
+                new FileRecords(format, Set.of(), new SerializableStorage(HadoopSettings.of(session)), List.of());
+        LongAccumulator rows = ScanProgress.counter(spark, "read");
+        OnExecutor.forEach(spark, parts, part -> scan(records, part, rows)).forEach(schema::addAll);
         return schema;
     }
 

@@ -5,6 +5,7 @@ import java.io.EOFException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.SparkThrowable;
@@ -49,6 +50,16 @@ public final class ReadFailure {
             }
         }
         return failure instanceof RuntimeException runtime ? runtime : new IllegalStateException(failure);
+    }
+
+    /** Does work that reads the data at a path with Spark, and translates its failure as {@link #of} does. */
+    public static <T> T translating(String path, Supplier<T> work) {
+        try {
+            return work.get();
+        } catch (Exception e) {
+            // Scala does not declare its checked exceptions.
+            throw of(path, e);
+        }
     }
 
     /** Returns the error for a file that was read without Spark. */

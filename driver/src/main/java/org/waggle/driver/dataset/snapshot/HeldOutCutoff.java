@@ -5,6 +5,7 @@ import static org.apache.spark.sql.functions.max;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.function.FilterFunction;
 import org.apache.spark.api.java.function.MapFunction;
@@ -98,17 +99,11 @@ record HeldOutCutoff(Snapshot snapshot, DataOrigin trained) {
         FilterFunction<Row> isKept = row -> ValidatedRows.status(row).isKept();
         MapFunction<Row, Double> hash = row -> new Fingerprint(row.getAs(ValidatedRows.QUESTION)).share();
         snapshot.spark().setJobDescription("data");
-        try {
-            return SmallBatches.during(
-                    snapshot.session(),
-                    snapshot.settings(),
-                    () -> query.apply(snapshot.validatedRows(trained, false, 1)
-                            .filter(isKept)
-                            .map(hash, Encoders.DOUBLE())
-                            .distinct()));
-        } catch (Exception e) {
-            // Scala does not declare its checked exceptions.
-            throw ReadFailure.of(snapshot.settings().path(), e);
-        }
+        Supplier<R> job = () -> query.apply(snapshot.validatedRows(trained, false, 1)
+                .filter(isKept)
+                .map(hash, Encoders.DOUBLE())
+                .distinct());
+        return ReadFailure.translating(
+                snapshot.settings().path(), () -> SmallBatches.during(snapshot.session(), snapshot.settings(), job));
     }
 }

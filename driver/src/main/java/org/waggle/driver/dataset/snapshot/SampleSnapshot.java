@@ -23,7 +23,8 @@ public record SampleSnapshot(Snapshot whole) {
     public RowSample write(Path folder, Log log) {
         DataOrigin origin = whole.origins().all(whole.settings());
         whole.requireTrainable();
-        RowSample sample = counted(origin);
+        RowSample sample = ReadFailure.translating(
+                whole.settings().path(), () -> RowSample.of(origin, () -> whole.source(origin, false)));
         if (sample.isAll()) {
             return sample;
         }
@@ -40,15 +41,6 @@ public record SampleSnapshot(Snapshot whole) {
         log.note("the sample has no %s, so check reads every row after all".formatted(lacking));
         whole.storage().delete(folder);
         return RowSample.ALL;
-    }
-
-    private RowSample counted(DataOrigin origin) {
-        try {
-            return RowSample.of(origin, () -> whole.source(origin, false));
-        } catch (Exception e) {
-            // Scala does not declare its checked exceptions.
-            throw ReadFailure.of(whole.settings().path(), e);
-        }
     }
 
     private String lacking(Snapshot sampled, SnapshotManifest manifest) {

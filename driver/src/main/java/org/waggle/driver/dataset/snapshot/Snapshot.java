@@ -175,7 +175,9 @@ public record Snapshot(
         storage.makeFolder(folder);
         List<String> fileSummary =
                 settings instanceof Dataset files ? content().files(storage, files, trained, heldOut) : List.of();
-        List<Row> summaries = writeBuckets(trained, heldOut, before, buckets(all), folder);
+        int buckets = buckets(all);
+        List<Row> summaries =
+                ReadFailure.translating(settings.path(), () -> writeBuckets(trained, heldOut, before, buckets, folder));
         SnapshotManifest manifest = manifest(
                 summaries, new SetSnapshots(this, folder).replacingHeldOut(parts(summaries)), all, fileSummary);
         new CountedParquet(storage, folder)
@@ -189,18 +191,14 @@ public record Snapshot(
 
     private List<Row> writeBuckets(
             DataOrigin trained, List<DataOrigin> heldOut, List<String> before, int buckets, Path folder) {
-        try {
-            org.apache.spark.sql.Dataset<Row> rows = validatedRows(trained, false, buckets);
-            for (DataOrigin set : heldOut) {
-                rows = rows.union(validatedRows(set, true, buckets));
-            }
-            rows = before.isEmpty() ? rows : rows.union(PreviousHeldOut.rows(session(), before, buckets));
-            return settings.decontaminate() instanceof Decontamination.NGrams grams
-                    ? decontaminated(rows, grams, buckets, folder)
-                    : written(rows, buckets, folder);
-        } catch (Exception e) {
-            throw ReadFailure.of(settings.path(), e);
+        org.apache.spark.sql.Dataset<Row> rows = validatedRows(trained, false, buckets);
+        for (DataOrigin set : heldOut) {
+            rows = rows.union(validatedRows(set, true, buckets));
         }
+        rows = before.isEmpty() ? rows : rows.union(PreviousHeldOut.rows(session(), before, buckets));
+        return settings.decontaminate() instanceof Decontamination.NGrams grams
+                ? decontaminated(rows, grams, buckets, folder)
+                : written(rows, buckets, folder);
     }
 
     private List<Row> decontaminated(

@@ -168,14 +168,13 @@ public record FileSchemaInference(
                 .toList();
         return TableSchemaInference.detection(
                 types,
-                reader -> Scans.detectingColumns(scans, settings, path, spark -> {
-                    try {
-                        reader.accept(ParquetRows.open(spark, path, files).located());
-                        return files;
-                    } catch (Exception e) {
-                        // Scala does not declare its checked exceptions.
-                        throw ReadFailure.of(path, e);
-                    }
-                }));
+                reader -> Scans.detectingColumns(
+                        scans,
+                        settings,
+                        path,
+                        spark -> ReadFailure.translating(path, () -> {
+                            reader.accept(ParquetRows.open(spark, path, files).located());
+                            return files;
+                        })));
     }
 }
