@@ -20,41 +20,25 @@ import org.waggle.driver.dataset.source.DataOrigins;
 import org.waggle.executor.prompt.task.RowTask;
 import org.waggle.executor.prompt.task.Table;
 
-/** The data for one run of a series: the new rows, and the previous run's held-out problems. */
-public final class DataIncrement {
+/**
+ * The data for one run of a series: the new rows, and the previous run's held-out problems.
+ *
+ * @param all the old and the new rows
+ * @param added the new rows, if any
+ * @param watermark the watermark after these rows
+ * @param heldOutBefore the previous run's snapshot folder; empty for the first run
+ * @param skipped the data that were passed over
+ * @param warnings describe the skipped and repeated data
+ */
+public record DataIncrement(
+        DataOrigin all,
+        Optional<DataOrigin> added,
+        Watermark watermark,
+        Optional<Path> heldOutBefore,
+        Skipped skipped,
+        List<Warning> warnings) {
     /** How far ahead a date may be before it counts as wrong. Local times are up to 14 hours ahead of UTC. */
     static final Duration CLOCK_TOLERANCE = Duration.ofDays(1);
-
-    private final DataOrigin all;
-    private final Optional<DataOrigin> rows;
-    private final Watermark watermark;
-    private final Optional<Path> heldOutBefore;
-    private final Skipped skipped;
-    private final List<Warning> warnings;
-
-    /**
-     * Describes one run's data.
-     *
-     * @param all the old and the new rows
-     * @param rows the new rows, if any
-     * @param watermark the watermark after these rows
-     * @param heldOutBefore the previous run's snapshot folder; empty for the first run
-     * @param warnings describe the skipped data
-     */
-    private DataIncrement(
-            DataOrigin all,
-            Optional<DataOrigin> rows,
-            Watermark watermark,
-            Optional<Path> heldOutBefore,
-            Skipped skipped,
-            List<Warning> warnings) {
-        this.all = all;
-        this.rows = rows;
-        this.watermark = watermark;
-        this.heldOutBefore = heldOutBefore;
-        this.skipped = skipped;
-        this.warnings = warnings;
-    }
 
     /**
      * Returns the recipe's data added since the watermark, or all of it if there is no watermark.
@@ -117,12 +101,12 @@ public final class DataIncrement {
 
     /** Returns whether there is no new data. */
     public boolean isEmpty() {
-        return rows.isEmpty();
+        return added.isEmpty();
     }
 
     /** Returns the new rows; there must be some. */
     public DataOrigin rows() {
-        return rows.orElseThrow();
+        return added.orElseThrow();
     }
 
     /** Writes the watermark that marks these rows as consumed, and what was skipped, into a run's data folder. */
@@ -131,23 +115,8 @@ public final class DataIncrement {
         skipped.write(storage, data);
     }
 
-    /** Returns the data that were passed over. */
-    public Skipped skipped() {
-        return skipped;
-    }
-
     /** Returns the warnings about the way in which the data are read, which a snapshot of the new rows also has. */
     public List<Warning> sourceWarnings() {
         return all.warnings();
-    }
-
-    /** Returns the warnings about skipped and repeated data. */
-    public List<Warning> warnings() {
-        return warnings;
-    }
-
-    /** Returns the previous run's snapshot folder, if any. */
-    public Optional<Path> heldOutBefore() {
-        return heldOutBefore;
     }
 }

@@ -120,10 +120,7 @@ public record Watermark(
 
     /** Writes the watermark into a run's data folder. */
     public void write(Storage storage, Path data) {
-        try {
-            storage.replace(new Path(data, NAME), JSON.writeValueAsBytes(this));
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("Cannot write the watermark of %s as JSON".formatted(data), e);
-        }
+        Path file = new Path(data, NAME);
+        storage.replace(file, Storage.writing(file, () -> JSON.writeValueAsBytes(this)));
     }
 }

@@ -20,6 +20,7 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.Folders;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.reader.ReadFailure;
@@ -27,35 +28,21 @@ import org.waggle.driver.dataset.reader.ReadFailure;
 /**
  * A table, or a part of it, as its connector reads it. A part is the table's current rows in certain files, which is
  * all that a partition, a split and the new data of a series have in common.
+ *
+ * @param files the files of the part, whether or not the table has them
+ * @param isWhole whether to read all rows, wherever their files are
+ * @param named the path as the user gave it, which may be a pattern
  */
-public final class ConnectedTable {
-    private final SparkSession spark;
-    private final TableFolder table;
-    private final Connector connector;
-    private final List<FileStatus> files;
-    private final boolean isWhole;
-    private final Path named;
-
-    /**
-     * Describes what to read, without reading it.
-     *
-     * @param files the files of the part, whether or not the table has them
-     * @param isWhole whether to read all rows, wherever their files are
-     * @param named the path as the user gave it, which may be a pattern
-     */
-    ConnectedTable(
-            SparkSession spark,
-            TableFolder table,
-            Connector connector,
-            List<FileStatus> files,
-            boolean isWhole,
-            Path named) {
-        this.spark = spark;
-        this.table = table;
-        this.connector = connector;
-        this.files = List.copyOf(files);
-        this.isWhole = isWhole;
-        this.named = named;
+public record ConnectedTable(
+        SparkSession spark,
+        TableFolder table,
+        Connector connector,
+        List<FileStatus> files,
+        boolean isWhole,
+        Path named) {
+    /** Describes what to read, without reading it. */
+    public ConnectedTable {
+        files = List.copyOf(files);
     }
 
     /** Returns the part of the table that is in some of its files. */
@@ -115,7 +102,7 @@ public final class ConnectedTable {
 
     /** Returns whether a file is in the table's folder. */
     public boolean contains(Path file) {
-        return TableFolders.ancestry(file).anyMatch(table.root()::equals);
+        return Folders.contains(table.root(), file);
     }
 
     /** Says what is read, for the summary of a dataset. */

@@ -7,6 +7,7 @@ import java.util.function.Predicate;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.SparkSession;
+import org.waggle.common.storage.Folders;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.spark.Versions;
@@ -24,7 +25,7 @@ record TableFolder(TableFormat format, Path root, List<FileStatus> log) {
 
     /** Returns whether a folder has all of the table's data. */
     boolean isWithin(Path folder) {
-        return TableFolders.ancestry(root).anyMatch(folder::equals)
+        return Folders.contains(folder, root)
                 || (format == TableFormat.ICEBERG && folder.equals(new Path(root, "data")));
     }
 
