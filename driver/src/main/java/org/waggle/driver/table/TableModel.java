@@ -77,11 +77,6 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
     /** A placeholder prompt for validating a sampler before any row is read. */
     private static final Problem ANY_PROMPT = new Problem("", "\n", "", Map.of());
 
-    /** Creates a model whose slots are chosen automatically. */
-    public TableModel(String key, InferenceModel model, long writtenMillis) {
-        this(key, model, writtenMillis, SlotPlanner.AUTO);
-    }
-
     /**
      * Reads a model without its weights, in the precision that {@code waggle generate} would use.
      *
@@ -93,7 +88,7 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
         Storage storage = HadoopSettings.storage(spark);
         InferenceModel model = new ModelLoader(storage).read(source, ModelChoice.NEWEST);
         model.model().hints().forEach(InferenceHints::print);
-        return new TableModel(UUID.randomUUID().toString(), model, writtenMillis(storage, model));
+        return new TableModel(UUID.randomUUID().toString(), model, writtenMillis(storage, model), SlotPlanner.AUTO);
     }
 
     /** Returns whether the model's files have been replaced or deleted since it was opened. */

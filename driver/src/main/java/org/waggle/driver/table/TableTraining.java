@@ -98,13 +98,8 @@ public record TableTraining(String recipe, List<String> overrides, String run, S
      * @throws org.waggle.common.failure.RunException if the recipe can't be run on the table
      */
     public String fit(Dataset<Row> table, PrintStream out) {
-        return fit(table, out, StopSignal.never());
-    }
-
-    /** Trains until the end or a stop signal, after which the run can be resumed. */
-    public String fit(Dataset<Row> table, PrintStream out, StopSignal stop) {
         try (TableViews views = new TableViews(table.sparkSession())) {
-            return on(table, views).train(table.sparkSession(), out, stop);
+            return on(table, views).train(table.sparkSession(), out);
         }
     }
 
@@ -132,7 +127,8 @@ public record TableTraining(String recipe, List<String> overrides, String run, S
     }
 
     /** Trains on the task that the overrides name, and returns the closing summary. */
-    public String train(SparkSession spark, PrintStream out, StopSignal stop) {
+    private String train(SparkSession spark, PrintStream out) {
+        StopSignal stop = StopSignal.never();
         return Termination.delayedFor(
                         stop, () -> prepare(spark, new RunConsole(out, Surface.LOG), stop, StepListener.NONE))
                 .get();

@@ -79,7 +79,6 @@ public final class DatasetFormats {
         return roles.columns();
     }
 
-    /** Names the masks too, since the masked tokens would be trained on without them. */
     /** Returns a row's ground truth from the first of the usual columns that has one; a missing node if none has. */
     public static JsonNode usualAnswer(JsonNode row) throws BadRow {
         for (String column : CommonColumns.ANSWERS) {
@@ -91,6 +90,7 @@ public final class DatasetFormats {
         return MissingNode.getInstance();
     }
 
+    /** Names the masks too, since the masked tokens would be trained on without them. */
     private static String tokenColumns(Schema schema) {
         return Stream.of(RowTask.INPUT_IDS, RowTask.TOKEN_LABELS, RowTask.COMPLETION_MASK, RowTask.ASSISTANT_MASKS)
                 .flatMap(role -> schema.find(role).map(column -> role + ": " + column).stream())
@@ -131,6 +131,12 @@ public final class DatasetFormats {
             }
         }
         return roles.columns();
+    }
+
+    /** Returns whether a role-to-column map describes multiple-choice questions. */
+    public static boolean hasChoices(Map<String, String> columns) {
+        return columns.keySet().stream()
+                .anyMatch(role -> role.equals(RowTask.CHOICES) || role.startsWith(RowTask.CHOICE));
     }
 
     /** Returns the name of the dataset format that matches a schema and its role-to-column map. */

@@ -54,14 +54,6 @@ public record InferenceRows(String prompt, Map<String, String> parts, boolean ha
     public record Reply(Problem problem, String text) {}
 
     /**
-     * Returns whether a value is a list of messages in OpenAI's or ShareGPT's form, or a string that holds such a list
-     * as JSON.
-     */
-    public static boolean isConversation(JsonNode value) {
-        return RowMessages.isConversation(value);
-    }
-
-    /**
      * Returns {@link #STANDARD_PARTS} with the columns that training would take from a row, such as
      * {@code system_prompt}.
      */
@@ -153,8 +145,7 @@ public record InferenceRows(String prompt, Map<String, String> parts, boolean ha
         if (role.equals(RowTask.ANSWER)) {
             // Only multiple choice changes an answer, to its letter.
             return Optional.of(problem.answer())
-                    .filter(answer ->
-                            !answer.isEmpty() && parts.keySet().stream().anyMatch(InferenceRows::isChoice))
+                    .filter(answer -> !answer.isEmpty() && DatasetFormats.hasChoices(parts))
                     .map(answer -> new Reply(problem, answer));
         }
         Problem side = role.equals(RowTask.COMPLETION)
@@ -162,10 +153,6 @@ public record InferenceRows(String prompt, Map<String, String> parts, boolean ha
                 : ReservedExtra.side(
                         problem, role.equals(RowTask.CHOSEN) ? ReservedExtra.CHOSEN : ReservedExtra.REJECTED);
         return Optional.ofNullable(problem.extra().get(role)).map(text -> new Reply(side, text));
-    }
-
-    private static boolean isChoice(String role) {
-        return role.equals(RowTask.CHOICES) || role.startsWith(RowTask.CHOICE);
     }
 
     private Problem read(JsonNode row) throws BadRow {
@@ -185,7 +172,7 @@ public record InferenceRows(String prompt, Map<String, String> parts, boolean ha
 
     /** Returns the task settings with which training would read the row as this reader does. */
     public RowTask settings(JsonNode row) throws BadRow {
-        boolean isText = !prompt.isEmpty() && !value(row).isArray() && !isConversation(value(row));
+        boolean isText = !prompt.isEmpty() && !value(row).isArray() && !RowMessages.isConversation(value(row));
         Map<String, String> columns = new TreeMap<>(parts);
         columns.keySet().removeIf(role -> isText ? role.equals(RowTask.TOOLS) : RowTask.extendsText(role));
         if (!prompt.isEmpty()) {

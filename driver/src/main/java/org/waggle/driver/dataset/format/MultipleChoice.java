@@ -117,7 +117,6 @@ record MultipleChoice() implements DatasetFormat {
 
     @Override
     public boolean matches(Roles roles) {
-        return roles.columns().keySet().stream()
-                .anyMatch(role -> role.equals(RowTask.CHOICES) || role.startsWith(RowTask.CHOICE));
+        return DatasetFormats.hasChoices(roles.columns());
     }
 }

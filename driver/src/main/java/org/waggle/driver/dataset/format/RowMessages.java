@@ -86,12 +86,9 @@ public final class RowMessages {
 
     /** Returns a copy of a list. The list, or each of its items, may be JSON text. */
     static ArrayNode list(JsonNode value, String column) throws BadRow {
-        JsonNode list = CellJson.parsed(value);
+        JsonNode list = RowValues.parsedWithItems(value.deepCopy());
         if (list instanceof ArrayNode array) {
-            return array.arrayNode()
-                    .addAll(Json.elements(array.deepCopy())
-                            .map(CellJson::parsed)
-                            .toList());
+            return array;
         }
         if (list.asText().startsWith("[{")) {
             throw new BadRow(

@@ -102,7 +102,7 @@ final class ImageExtraction {
         if (stored.isTextual() && !stored.asText().contains(ImageMessages.IMAGE)) {
             return;
         }
-        JsonNode value = opened(stored);
+        JsonNode value = RowValues.parsedWithItems(stored);
         List<ObjectNode> parts = new ArrayList<>();
         // The rollouts table stores a conversation as an object, with its tools.
         (value.isObject() ? value.path(Chats.MESSAGES) : value).forEach(message -> parts.addAll(imageParts(message)));
@@ -112,15 +112,6 @@ final class ImageExtraction {
         if (!parts.isEmpty()) {
             replace(column, stored.isTextual() ? new TextNode(value.toString()) : value);
         }
-    }
-
-    /** A list of messages, or each of them, may be JSON text. */
-    private static JsonNode opened(JsonNode value) {
-        JsonNode parsed = CellJson.parsed(value);
-        return parsed instanceof ArrayNode list
-                ? list.arrayNode()
-                        .addAll(Json.elements(list).map(CellJson::parsed).toList())
-                : parsed;
     }
 
     /** Images in other messages than the user's stay, and are refused when the message is read. */

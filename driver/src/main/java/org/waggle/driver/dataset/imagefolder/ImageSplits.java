@@ -55,8 +55,7 @@ final class ImageSplits {
 
     /** Returns whether an image is assigned to no split although its file name suggests a validation or test split. */
     boolean looksHeldOut(String name) {
-        return of(name).name().isEmpty()
-                && ofFileName(name).filter(kind -> kind != Kind.TRAIN).isPresent();
+        return of(name).name().isEmpty() && new SplitName(ImageNames.fileName(name)).isHeldOut();
     }
 
     /** Returns the name of an image's subfolder, unless that is a split; empty if there is none. */

@@ -62,6 +62,11 @@ public record SplitName(String name) {
         return kind(name);
     }
 
+    /** Returns whether this is a validation or test split. */
+    public boolean isHeldOut() {
+        return kind().filter(kind -> kind != Kind.TRAIN).isPresent();
+    }
+
     /**
      * Returns the kind of split that a name indicates. The last keyword decides, so unit_test_train.jsonl is a train
      * split.

@@ -3,6 +3,7 @@ package org.waggle.driver.dataset.reader;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -34,14 +35,10 @@ record CsvHeader(List<String> names, int named) {
             }
             named = i + 1;
             String numbered = name + i;
-            boolean isSaidTwice = times(line, name) > 1;
+            boolean isSaidTwice = Collections.frequency(Arrays.asList(line), name) > 1;
             names.add(isSaidTwice || (wanted.contains(numbered) && isLike(line, name)) ? numbered : name);
         }
         return new CsvHeader(names, named);
-    }
-
-    private static long times(@Nullable String[] line, String name) {
-        return Arrays.stream(line).filter(name::equals).count();
     }
 
     private static boolean isLike(@Nullable String[] line, String name) {

@@ -1,9 +1,12 @@
 package org.waggle.driver.dataset.schema;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.waggle.common.storage.CellJson;
+import org.waggle.common.storage.Json;
 
 /** Reads and validates the values of dataset rows. */
 public final class RowValues {
@@ -74,6 +77,15 @@ public final class RowValues {
         return value.isContainerNode()
                 ? value.isEmpty()
                 : value.isNull() || value.asText().isBlank();
+    }
+
+    /** Parses a value that may be JSON text, as may each item if it is a list. */
+    public static JsonNode parsedWithItems(JsonNode value) {
+        JsonNode parsed = CellJson.parsed(value);
+        return parsed instanceof ArrayNode list
+                ? list.arrayNode()
+                        .addAll(Json.elements(list).map(CellJson::parsed).toList())
+                : parsed;
     }
 
     static boolean startsLikeList(JsonNode value) {

@@ -30,11 +30,8 @@ final class DropReasons {
 
     /** Counts a row. */
     void add(String text, @Nullable Row example) {
-        add(new Reason(reasons.size() < MAX_KEPT || reasons.containsKey(text) ? text : OTHERS, 1, example));
-    }
-
-    private void add(Reason reason) {
-        reasons.merge(reason.text(), reason, Reason::and);
+        String key = reasons.size() < MAX_KEPT || reasons.containsKey(text) ? text : OTHERS;
+        reasons.merge(key, new Reason(key, 1, example), Reason::and);
     }
 
     /** Returns the most common reasons, plus one entry that totals any others. */

@@ -35,6 +35,6 @@ record PreviousHeldOut(int buckets) implements MapFunction<Row, Row> {
 
     @Override
     public Row call(Row row) {
-        return ValidatedRows.problem(ProblemFile.problem(row::getAs), true, buckets);
+        return ValidatedRows.problem(ValidatedRows.problem(row), true, buckets);
     }
 }

@@ -11,7 +11,8 @@ final class ProblemCache {
     private static final long MAX_BYTES = 128L << 20;
     private static final int HEAP_PER_BYTE = 8;
 
-    private static final ProblemCache SHARED =
+    /** The cache of this JVM. */
+    static final ProblemCache SHARED =
             new ProblemCache(Math.min(MAX_BYTES, Runtime.getRuntime().maxMemory() / HEAP_PER_BYTE));
 
     private final LruCache<String, ProblemReader> footers;
@@ -21,11 +22,6 @@ final class ProblemCache {
     ProblemCache(long maxBytes) {
         footers = new LruCache<>(maxBytes / 4, ProblemReader::bytes);
         groups = new LruCache<>(maxBytes - maxBytes / 4, ProblemGroup::bytes);
-    }
-
-    /** The cache of this JVM. */
-    static ProblemCache shared() {
-        return SHARED;
     }
 
     /**

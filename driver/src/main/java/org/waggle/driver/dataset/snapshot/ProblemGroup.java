@@ -9,6 +9,7 @@ import org.apache.parquet.io.ColumnIOFactory;
 import org.apache.parquet.io.RecordReader;
 import org.apache.parquet.io.api.Binary;
 import org.waggle.common.data.Problem;
+import org.waggle.driver.dataset.validation.ValidatedRows;
 
 /**
  * The decoded values of one row group. A row becomes a problem only on request, because a shuffled order takes one row
@@ -43,7 +44,7 @@ final class ProblemGroup {
     }
 
     Problem problem(int row) {
-        return ProblemFile.problem(
+        return ValidatedRows.problemOf(
                 column -> new String(values[ProblemFile.SCHEMA.getFieldIndex(column)][row], StandardCharsets.UTF_8));
     }
 

@@ -14,20 +14,20 @@ import org.apache.parquet.hadoop.ParquetFileWriter;
 import org.apache.parquet.hadoop.metadata.CompressionCodecName;
 import org.apache.parquet.io.ColumnIOFactory;
 import org.apache.parquet.io.api.RecordConsumer;
-import org.apache.parquet.schema.MessageType;
+import org.waggle.common.data.Problem;
 import org.waggle.common.storage.ChecksummedOutput;
 import org.waggle.common.storage.Storage;
 
 /**
- * Writes a Parquet file of text columns whose row groups end at 1,000 rows or 1 MiB of text, so that reading one row is
- * cheap. Parquet's own writer limits the compressed size, and the rows only since 1.16 (Spark 4.1).
+ * Writes a {@link ProblemFile} with page checksums, whose row groups end at 1,000 rows or 1 MiB of text, so that
+ * reading one row is cheap. Parquet's own writer limits the compressed size, and the rows only since 1.16 (Spark 4.1).
  */
 final class RowGroupWriter implements AutoCloseable {
     private static final int GROUP_ROWS = 1000;
     private static final long GROUP_BYTES = 1 << 20;
 
     private final ParquetProperties properties = ParquetProperties.builder().build();
-    private final MessageType schema;
+    private final Path path;
     private final CodecFactory codecs;
     private final ParquetFileWriter file;
     private final ChecksummedOutput output;
@@ -38,13 +38,13 @@ final class RowGroupWriter implements AutoCloseable {
      * Starts writing a file that becomes visible only on {@link #finish}, so that a killed attempt of a Spark task
      * cannot truncate it.
      */
-    RowGroupWriter(Storage storage, Path path, MessageType schema) throws IOException {
-        this.schema = schema;
+    RowGroupWriter(Storage storage, Path path) throws IOException {
+        this.path = path;
         output = ChecksummedOutput.create(storage, path.getParent(), path.getName());
         codecs = new CodecFactory(storage.configuration(path), properties.getPageSizeThreshold());
         file = new ParquetFileWriter(
                 new ParquetOutput(output),
-                schema,
+                ProblemFile.SCHEMA,
                 ParquetFileWriter.Mode.OVERWRITE,
                 GROUP_BYTES,
                 0,
@@ -55,8 +55,9 @@ final class RowGroupWriter implements AutoCloseable {
         group = new RowGroup();
     }
 
-    void write(Group row) throws IOException {
-        long bytes = IntStream.range(0, schema.getFieldCount())
+    void write(Problem problem) throws IOException {
+        Group row = ProblemFile.row(problem);
+        long bytes = IntStream.range(0, ProblemFile.SCHEMA.getFieldCount())
                 .mapToLong(column -> row.getBinary(column, 0).length())
                 .sum();
         decodedBytes += bytes;
@@ -68,6 +69,11 @@ final class RowGroupWriter implements AutoCloseable {
         }
     }
 
+    Path path() {
+        return path;
+    }
+
+    /** Returns the bytes of the values so far, before encoding and compression. */
     long decodedBytes() {
         return decodedBytes;
     }
@@ -89,18 +95,18 @@ final class RowGroupWriter implements AutoCloseable {
         @SuppressWarnings("deprecation") // Parquet 1.13 has only the deprecated compressor type.
         private final ColumnChunkPageWriteStore pages = new ColumnChunkPageWriteStore(
                 codecs.getCompressor(CompressionCodecName.ZSTD),
-                schema,
+                ProblemFile.SCHEMA,
                 properties.getAllocator(),
                 properties.getColumnIndexTruncateLength());
 
-        private final ColumnWriteStore columns = properties.newColumnWriteStore(schema, pages);
+        private final ColumnWriteStore columns = properties.newColumnWriteStore(ProblemFile.SCHEMA, pages);
         private final RecordConsumer records =
-                new ColumnIOFactory().getColumnIO(schema).getRecordWriter(columns);
+                new ColumnIOFactory().getColumnIO(ProblemFile.SCHEMA).getRecordWriter(columns);
         private int rows;
         private long bytes;
 
         void add(Group row, long rowBytes) {
-            new GroupWriter(records, schema).write(row);
+            new GroupWriter(records, ProblemFile.SCHEMA).write(row);
             rows++;
             bytes += rowBytes;
         }

@@ -125,7 +125,7 @@ public record SnapshotTask(
     }
 
     private Problem read(Part part, long row) {
-        return ProblemCache.shared().problem(id + "/" + part.file(), new Path(folder, part.file()), row, hadoop::open);
+        return ProblemCache.SHARED.problem(id + "/" + part.file(), new Path(folder, part.file()), row, hadoop::open);
     }
 
     private List<Part> of(Split split) {

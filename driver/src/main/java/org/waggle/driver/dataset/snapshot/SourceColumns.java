@@ -16,8 +16,6 @@ import org.waggle.executor.text.tokenizer.ReservedExtra;
  * @param typed the CSV columns whose cells are all numbers or booleans
  */
 public record SourceColumns(List<String> names, List<String> typed) implements Serializable {
-    /** The instance for recipes in which no reward receives the dataset's original columns. */
-    public static final SourceColumns NONE = new SourceColumns(List.of(), List.of());
 
     Problem completed(Problem problem) {
         if (!(ReservedExtra.json(problem, ReservedExtra.COLUMNS) instanceof ObjectNode columns)) {

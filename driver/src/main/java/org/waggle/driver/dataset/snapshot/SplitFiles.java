@@ -27,7 +27,7 @@ final class SplitFiles implements AutoCloseable {
     private final long fileBytes;
     private final List<Problem> window = new ArrayList<>();
     private final List<Row> summaries = new ArrayList<>();
-    private ProblemFile file;
+    private RowGroupWriter file;
     private long rows;
     private long examples;
     private long truncated;
@@ -43,8 +43,8 @@ final class SplitFiles implements AutoCloseable {
         this.file = create("");
     }
 
-    private ProblemFile create(String suffix) throws IOException {
-        return ProblemFile.create(storage, new Path(stem.getParent(), stem.getName() + suffix + ".parquet"));
+    private RowGroupWriter create(String suffix) throws IOException {
+        return new RowGroupWriter(storage, new Path(stem.getParent(), stem.getName() + suffix + ".parquet"));
     }
 
     void add(Problem row) throws IOException {

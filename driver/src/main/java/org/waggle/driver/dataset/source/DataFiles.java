@@ -98,12 +98,17 @@ public record DataFiles(Storage storage, DataFormat format) {
                 .anyMatch(file -> file.use() == Use.TRAIN && !file.note().isEmpty());
     }
 
-    private List<FileStatus> data(String path, List<DataFile> files) {
-        List<FileStatus> data = files.stream()
+    /** Returns the files that hold data, of any split. */
+    static List<FileStatus> data(List<DataFile> files) {
+        return files.stream()
                 .filter(file -> file.use() != Use.NO_DATA)
                 .map(DataFile::status)
                 .distinct()
                 .toList();
+    }
+
+    private List<FileStatus> data(String path, List<DataFile> files) {
+        List<FileStatus> data = data(files);
         if (data.isEmpty() && files.stream().anyMatch(file -> file.note().equals(StreamLogs.UNCOMMITTED))) {
             throw RunException.input("Cannot read data %s: no streaming query has committed its files", path);
         }

@@ -78,11 +78,7 @@ public record FileSummary(List<String> used, List<String> skipped) {
      * given, even if it matches a test split.
      */
     private static DataFile withWarning(DataFile file) {
-        boolean looksHeldOut = SplitName.of(file.name())
-                .kind()
-                .filter(kind -> kind != SplitName.Kind.TRAIN)
-                .isPresent();
-        return looksHeldOut && file.note().isEmpty()
+        return SplitName.of(file.name()).isHeldOut() && file.note().isEmpty()
                 ? file.as(file.use(), "named like a held-out split, but task.path selects it")
                 : file;
     }

@@ -13,7 +13,6 @@ import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.lake.ConnectedTable;
 import org.waggle.driver.dataset.lake.TableFolders;
 import org.waggle.driver.dataset.layout.DataFile;
-import org.waggle.driver.dataset.layout.DataFile.Use;
 
 /** The Delta, Iceberg and Hudi tables among a dataset's folders. A path that matches only files has none. */
 record FolderTables(DataFiles finder, String path, TableFolders tables) {
@@ -32,7 +31,7 @@ record FolderTables(DataFiles finder, String path, TableFolders tables) {
         }
         Path named = DataFiles.qualified(finder.storage(), path);
         List<DataFile> listed = finder.list(path);
-        List<FileStatus> data = data(listed);
+        List<FileStatus> data = DataFiles.data(listed);
         if (data.isEmpty()) {
             // The table may keep its rows in ORC or Avro files.
             return tables.connected(
@@ -52,14 +51,7 @@ record FolderTables(DataFiles finder, String path, TableFolders tables) {
     List<Warning> asPlainFiles() {
         return tables.isEmpty()
                 ? List.of()
-                : tables.asPlainFiles("data " + path, data(finder.list(path)), FolderTables::otherwise);
-    }
-
-    private static List<FileStatus> data(List<DataFile> files) {
-        return files.stream()
-                .filter(file -> file.use() != Use.NO_DATA)
-                .map(DataFile::status)
-                .toList();
+                : tables.asPlainFiles("data " + path, DataFiles.data(finder.list(path)), FolderTables::otherwise);
     }
 
     private static String otherwise(String folder, String format) {

@@ -159,10 +159,6 @@ public record UnreadFiles(Storage storage, Dataset settings) {
     }
 
     private static boolean isHeldOut(String name) {
-        return HELD_OUT.matcher(name).matches()
-                || SplitName.of(name)
-                        .kind()
-                        .filter(kind -> kind != SplitName.Kind.TRAIN)
-                        .isPresent();
+        return HELD_OUT.matcher(name).matches() || SplitName.of(name).isHeldOut();
     }
 }

@@ -2,7 +2,6 @@ package org.waggle.driver.dataset.unread;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -10,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.waggle.common.storage.CellJson;
 import org.waggle.common.storage.Json;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.ColumnPath;
@@ -87,19 +85,10 @@ record MessageParts(RowTask settings) {
                 boolean isLiteral = value.isTextual()
                         && role.equals(RowTask.COMPLETION)
                         && settings.columns().containsKey(RowTask.PROMPT);
-                values.put(column, isLiteral ? value : opened(value));
+                values.put(column, isLiteral ? value : RowValues.parsedWithItems(value));
             }
         }
         return values;
-    }
-
-    private static JsonNode opened(JsonNode value) {
-        JsonNode parsed = CellJson.parsed(value);
-        return parsed.isArray()
-                ? JsonNodeFactory.instance
-                        .arrayNode()
-                        .addAll(Json.elements(parsed).map(CellJson::parsed).toList())
-                : parsed;
     }
 
     private static boolean isMessage(JsonNode value) {

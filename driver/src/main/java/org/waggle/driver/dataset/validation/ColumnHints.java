@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.waggle.common.message.Term;
+import org.waggle.driver.dataset.format.DatasetFormats;
 import org.waggle.driver.dataset.schema.ColumnPath;
 import org.waggle.driver.dataset.schema.ColumnTemplate;
 import org.waggle.driver.dataset.schema.Schema;
@@ -18,8 +19,7 @@ import org.waggle.executor.prompt.task.RowTask;
 record ColumnHints(RowTask settings, RequiredColumns required, Schema schema) {
     /** Returns a hint if the model must write the index of a class, which no prompt explains as a choice. */
     Optional<String> classIndices(ClassLabels classes) {
-        boolean isChoice = settings.columns().keySet().stream()
-                .anyMatch(role -> role.equals(RowTask.CHOICES) || role.startsWith(RowTask.CHOICE));
+        boolean isChoice = DatasetFormats.hasChoices(settings.columns());
         boolean isTarget = required.consumers().imitate()
                 || required.consumers().train().rewards().values().stream().anyMatch(Consumers::needsAnswer);
         return Stream.of(RowTask.COMPLETION, RowTask.ANSWER)

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.catalyst.expressions.GenericRowWithSchema;
 import org.apache.spark.sql.types.DataTypes;
@@ -153,7 +154,12 @@ public final class ValidatedRows {
 
     /** Returns the problem of a validated row. */
     public static Problem problem(Row row) {
-        Map<String, String> extra = ExtraText.parse(row.getAs(EXTRA));
-        return new Problem(row.getAs(ID), row.getAs(PROMPT), new Chat(row.getAs(CHAT)), row.getAs(ANSWER), extra);
+        return problemOf(row::getAs);
+    }
+
+    /** Returns a problem, given the text of each column by name. A snapshot's files have the same columns. */
+    public static Problem problemOf(UnaryOperator<String> row) {
+        Map<String, String> extra = ExtraText.parse(row.apply(EXTRA));
+        return new Problem(row.apply(ID), row.apply(PROMPT), new Chat(row.apply(CHAT)), row.apply(ANSWER), extra);
     }
 }

@@ -1,6 +1,8 @@
 package org.waggle.driver.observe.metrics;
 
-import java.lang.ref.WeakReference;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.cache.CacheLoader;
+import com.google.common.cache.LoadingCache;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
 import java.util.HashMap;
@@ -8,7 +10,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.WeakHashMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * with the same names share them, and a value takes 8 bytes instead of a hash map's 60 or more.
  */
 final class MetricValues extends AbstractMap<String, Double> {
-    private static final Map<List<String>, WeakReference<Names>> SHARED = new WeakHashMap<>();
+    private static final LoadingCache<List<String>, Names> SHARED =
+            CacheBuilder.newBuilder().weakValues().build(CacheLoader.from(MetricValues::indexed));
 
     private final Names names;
     private final double[] values;
@@ -25,22 +27,14 @@ final class MetricValues extends AbstractMap<String, Double> {
     private record Names(List<String> inOrder, Map<String, Integer> places) {}
 
     MetricValues(Map<String, Double> numbers) {
-        names = shared(List.copyOf(numbers.keySet()));
+        names = SHARED.getUnchecked(List.copyOf(numbers.keySet()));
         values = numbers.values().stream().mapToDouble(Double::doubleValue).toArray();
     }
 
-    private static synchronized Names shared(List<String> inOrder) {
-        WeakReference<Names> known = SHARED.get(inOrder);
-        Names names = known == null ? null : known.get();
-        if (names == null) {
-            Map<String, Integer> places = new HashMap<>();
-            inOrder.forEach(name -> places.put(name, places.size()));
-            names = new Names(inOrder, places);
-            // The entry lasts as long as its key, which must therefore be the list that these names hold.
-            SHARED.remove(inOrder);
-            SHARED.put(inOrder, new WeakReference<>(names));
-        }
-        return names;
+    private static Names indexed(List<String> inOrder) {
+        Map<String, Integer> places = new HashMap<>();
+        inOrder.forEach(name -> places.put(name, places.size()));
+        return new Names(inOrder, places);
     }
 
     @Override

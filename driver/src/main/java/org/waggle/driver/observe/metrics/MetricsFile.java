@@ -18,14 +18,11 @@ public final class MetricsFile {
      */
     public static List<MetricsLine> parse(String source, String text) {
         List<MetricsLine> lines = new ArrayList<>();
-        int number = 1;
-        int start = 0;
-        for (int end = text.indexOf('\n'); end >= 0; end = text.indexOf('\n', start)) {
-            if (end > start) {
-                lines.add(parse(source, number, text.substring(start, end)));
+        String[] texts = text.split("\n", -1);
+        for (int i = 0; i < texts.length - 1; i++) {
+            if (!texts[i].isEmpty()) {
+                lines.add(parse(source, i + 1, texts[i]));
             }
-            number++;
-            start = end + 1;
         }
         return List.copyOf(lines);
     }

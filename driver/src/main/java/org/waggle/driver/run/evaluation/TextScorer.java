@@ -29,6 +29,7 @@ import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.RewardRecipe;
 import org.waggle.driver.dataset.format.DatasetFormats;
 import org.waggle.driver.dataset.format.InferenceRows;
+import org.waggle.driver.dataset.format.RowMessages;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.executor.prompt.task.RowTask;
 import org.waggle.executor.score.OwnRowsOnly;
@@ -133,7 +134,7 @@ public record TextScorer(ScoreWorker rewards, Function<String, int[]> tokens) {
         ObjectNode values = line.fields().deepCopy();
         row.set("values", values.remove(others).remove(List.of(Completion.OPENED, ReservedExtra.COLUMNS)));
         if (values.path(PROMPT).isTextual() && !values.has(RowTask.MESSAGES)) {
-            row.put("conversational", InferenceRows.isConversation(values.path(PROMPT)));
+            row.put("conversational", RowMessages.isConversation(values.path(PROMPT)));
         }
         return row.toString();
     }
@@ -148,7 +149,7 @@ public record TextScorer(ScoreWorker rewards, Function<String, int[]> tokens) {
                 .map(parts::get)
                 .anyMatch(line.fields()::hasNonNull);
         Optional<String> column = Stream.of(PROMPT, RowTask.MESSAGES)
-                .filter(name -> InferenceRows.isConversation(line.fields().path(name)))
+                .filter(name -> RowMessages.isConversation(line.fields().path(name)))
                 .findFirst()
                 .or(() -> Optional.of(PROMPT)
                         .filter(name -> line.fields().path(name).isTextual() && hasParts));

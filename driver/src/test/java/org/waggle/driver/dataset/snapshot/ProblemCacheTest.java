@@ -92,7 +92,7 @@ class ProblemCacheTest {
 
     private Path written(int count, IntFunction<Problem> rows) throws IOException {
         Path path = new Path(folder.toString(), "train.parquet");
-        try (ProblemFile file = ProblemFile.create(STORAGE, path)) {
+        try (RowGroupWriter file = new RowGroupWriter(STORAGE, path)) {
             for (int row = 0; row < count; row++) {
                 file.write(rows.apply(row));
             }

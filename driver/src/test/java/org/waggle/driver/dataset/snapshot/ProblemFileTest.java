@@ -38,7 +38,7 @@ class ProblemFileTest {
     private List<Long> rowGroups(int rows, int promptLength) throws IOException {
         Storage storage = new Storage(new Configuration());
         Path path = new Path(folder.toString(), "train.parquet");
-        try (ProblemFile file = ProblemFile.create(storage, path)) {
+        try (RowGroupWriter file = new RowGroupWriter(storage, path)) {
             for (int i = 0; i < rows; i++) {
                 file.write(new Problem("id" + i, i + "p".repeat(promptLength), new Chat(""), "a", Map.of()));
             }

@@ -40,7 +40,7 @@ class SnapshotManifestTest {
                 List.of(),
                 new TreeMap<>(),
                 List.of(),
-                SourceColumns.NONE,
+                new SourceColumns(List.of(), List.of()),
                 List.of());
     }
 
@@ -113,7 +113,7 @@ class SnapshotManifestTest {
                         new Dropped("other reasons", 3, "")),
                 new TreeMap<>(),
                 List.of(),
-                SourceColumns.NONE,
+                new SourceColumns(List.of(), List.of()),
                 List.of());
 
         assertThat(DataCounts.of(manifest))

@@ -39,7 +39,7 @@ class SnapshotTaskTest {
             "",
             List.of(),
             Set.of(),
-            SourceColumns.NONE);
+            new SourceColumns(List.of(), List.of()));
 
     @BeforeEach
     void write() throws IOException {
@@ -53,13 +53,13 @@ class SnapshotTaskTest {
                 folder.toString(),
                 parts,
                 Set.of(),
-                SourceColumns.NONE);
+                new SourceColumns(List.of(), List.of()));
     }
 
     private Part part(String name, Split split, int first, int rows) throws IOException {
         org.apache.hadoop.fs.Path path =
                 new org.apache.hadoop.fs.Path(folder.resolve(name).toUri());
-        try (ProblemFile file = ProblemFile.create(STORAGE, path)) {
+        try (RowGroupWriter file = new RowGroupWriter(STORAGE, path)) {
             for (int i = first; i < first + rows; i++) {
                 file.write(problem(i));
             }
@@ -112,10 +112,22 @@ class SnapshotTaskTest {
         Map<String, String> columns = Map.of("prompt", "p", "answer", "a", "tests", "t");
         SerializableStorage hadoop = new SerializableStorage(new Configuration());
 
-        assertThat(new SnapshotTask(Settings.of(columns), hadoop, "", List.of(), Set.of("answer"), SourceColumns.NONE)
+        assertThat(new SnapshotTask(
+                                Settings.of(columns),
+                                hadoop,
+                                "",
+                                List.of(),
+                                Set.of("answer"),
+                                new SourceColumns(List.of(), List.of()))
                         .optionalColumns())
                 .containsExactly("answer", "tests");
-        assertThat(new SnapshotTask(Settings.of(columns), hadoop, "", List.of(), Set.of("tests"), SourceColumns.NONE)
+        assertThat(new SnapshotTask(
+                                Settings.of(columns),
+                                hadoop,
+                                "",
+                                List.of(),
+                                Set.of("tests"),
+                                new SourceColumns(List.of(), List.of()))
                         .optionalColumns())
                 .containsExactly("tests");
     }

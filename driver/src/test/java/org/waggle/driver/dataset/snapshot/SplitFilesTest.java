@@ -44,7 +44,12 @@ class SplitFilesTest {
 
         List<Part> parts = Snapshot.parts(summaries);
         SnapshotTask task = new SnapshotTask(
-                Settings.of(Map.of("prompt", "p")), hadoop, folder.toString(), parts, Set.of(), SourceColumns.NONE);
+                Settings.of(Map.of("prompt", "p")),
+                hadoop,
+                folder.toString(),
+                parts,
+                Set.of(),
+                new SourceColumns(List.of(), List.of()));
 
         assertThat(parts)
                 .hasSize(12)
