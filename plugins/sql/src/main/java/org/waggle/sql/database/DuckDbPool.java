@@ -32,12 +32,6 @@ final class DuckDbPool {
 
     private record Key(List<String> snapshots, SqlLimits limits) {}
 
-    /** Work on a connection. */
-    @FunctionalInterface
-    interface Work<T> {
-        T on(Connection connection) throws SQLException, QueryException;
-    }
-
     private DuckDbPool(DuckDb database) {
         limits = database.limits();
         deadline = new Deadline("DuckDB", limits);
@@ -65,12 +59,12 @@ final class DuckDbPool {
     }
 
     /** Waits for a free DuckDB instance, and runs {@code work} on a new connection to it. */
-    <T> T withConnection(Work<T> work) throws QueryException {
+    <T> T withConnection(ConnectionWork<Connection, T> work) throws QueryException {
         DuckDBConnection instance = take();
         return deadline.await(() -> on(instance, work));
     }
 
-    private <T> T on(DuckDBConnection instance, Work<T> work) throws QueryException {
+    private <T> T on(DuckDBConnection instance, ConnectionWork<Connection, T> work) throws QueryException {
         try (Connection connection = instance.duplicate()) {
             return work.on(connection);
         } catch (SQLException e) {

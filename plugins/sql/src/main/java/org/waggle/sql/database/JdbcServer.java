@@ -35,12 +35,6 @@ final class JdbcServer {
 
     private record Key(String url, SqlLimits limits) {}
 
-    /** Work on a connection. */
-    @FunctionalInterface
-    interface Work<T> {
-        T on(Connection connection) throws SQLException, QueryException;
-    }
-
     /** A connection was refused for a possibly transient reason. */
     private static final class Refusal extends RuntimeException {
         private static final long serialVersionUID = 1;
@@ -64,7 +58,7 @@ final class JdbcServer {
      * Runs work on a fresh connection, retrying refusals with backoff. Retries end sooner if the server has never
      * responded, since its URL may be mistyped.
      */
-    <T> T withConnection(Work<T> work) throws QueryException {
+    <T> T withConnection(ConnectionWork<Connection, T> work) throws QueryException {
         AtomicLong waitedMillis = new AtomicLong();
         RetryPolicy<T> refusals = RetryPolicy.<T>builder()
                 .handle(Refusal.class)
@@ -89,7 +83,7 @@ final class JdbcServer {
         }
     }
 
-    private <T> T on(Work<T> work) throws QueryException {
+    private <T> T on(ConnectionWork<Connection, T> work) throws QueryException {
         try (Connection connection = connect()) {
             return work.on(connection);
         } catch (SQLException e) {

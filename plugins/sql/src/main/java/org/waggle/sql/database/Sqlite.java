@@ -27,12 +27,6 @@ public record Sqlite(List<SqliteFile> files, SqlLimits limits) implements Databa
     private static final Set<Integer> OF_MEMORY =
             Set.of(SQLiteErrorCode.SQLITE_NOMEM.code, SQLiteErrorCode.SQLITE_TOOBIG.code);
 
-    /** Work on a connection. */
-    @FunctionalInterface
-    private interface Work<T> {
-        T on(SQLiteConnection connection) throws SQLException, QueryException;
-    }
-
     public Sqlite {
         files = List.copyOf(files);
         List<String> names = files.stream().map(SqliteFile::name).toList();
@@ -73,7 +67,7 @@ public record Sqlite(List<SqliteFile> files, SqlLimits limits) implements Databa
         }
     }
 
-    private <T> T withConnection(Work<T> work) throws QueryException {
+    private <T> T withConnection(ConnectionWork<SQLiteConnection, T> work) throws QueryException {
         List<String> uris = files.stream().map(SqliteFile::readOnlyUri).toList();
         return SLOTS.run(new Deadline(shown(), limits), () -> {
             try (SQLiteConnection connection = connect(uris.size() == 1 ? uris.get(0) : ":memory:")) {
