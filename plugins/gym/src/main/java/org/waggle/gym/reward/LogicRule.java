@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +49,7 @@ record LogicRule() implements GymScorer {
         boolean isTautology = true;
         for (int bits = 0; bits < 1 << variables.size(); bits++) {
             int row = bits;
-            Proposition.Assignment truth = variable -> (row >> variables.indexOf(variable) & 1) == 1;
+            Predicate<String> truth = variable -> (row >> variables.indexOf(variable) & 1) == 1;
             boolean isTrue = conclusion.holds(truth);
             isTautology &= isTrue;
             if (!isTrue && premises.stream().allMatch(premise -> premise.holds(truth))) {

@@ -3,6 +3,7 @@ package org.waggle.gym.reward;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** A sentence of propositional logic in reasoning-gym's notation: any text without operators is a variable. */
 sealed interface Proposition {
@@ -14,13 +15,8 @@ sealed interface Proposition {
     /** Maximum nesting depth that the parser accepts. */
     int MAX_DEPTH = 500;
 
-    /** An assignment of truth values to variables. */
-    interface Assignment {
-        boolean of(String variable);
-    }
-
-    /** Evaluates the sentence under an assignment. */
-    boolean holds(Assignment truth);
+    /** Evaluates the sentence under an assignment of truth values to variables. */
+    boolean holds(Predicate<String> truth);
 
     /** Adds the names of its variables. */
     void collect(Set<String> variables);
@@ -28,8 +24,8 @@ sealed interface Proposition {
     /** A variable. */
     record Variable(String name) implements Proposition {
         @Override
-        public boolean holds(Assignment truth) {
-            return truth.of(name);
+        public boolean holds(Predicate<String> truth) {
+            return truth.test(name);
         }
 
         @Override
@@ -41,7 +37,7 @@ sealed interface Proposition {
     /** A negation. */
     record Not(Proposition of) implements Proposition {
         @Override
-        public boolean holds(Assignment truth) {
+        public boolean holds(Predicate<String> truth) {
             return !of.holds(truth);
         }
 
@@ -54,7 +50,7 @@ sealed interface Proposition {
     /** Two sentences joined by a binary operator. */
     record Binary(char operator, Proposition left, Proposition right) implements Proposition {
         @Override
-        public boolean holds(Assignment truth) {
+        public boolean holds(Predicate<String> truth) {
             boolean before = left.holds(truth);
             boolean after = right.holds(truth);
             return switch (operator) {

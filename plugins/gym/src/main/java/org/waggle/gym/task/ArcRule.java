@@ -1,7 +1,8 @@
 package org.waggle.gym.task;
 
 import java.util.Optional;
-import java.util.function.IntFunction;
+import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
 
 /**
  * A rule that maps a row of cells to another; a cell is 0 or a colour from 1 to 9.
@@ -32,11 +33,7 @@ record ArcRule(Inputs inputs, Output output) {
     }
 
     /** Builds a row by computing each cell from its index. */
-    static int[] row(int size, IntFunction<Integer> cell) {
-        int[] row = new int[size];
-        for (int index = 0; index < size; index++) {
-            row[index] = cell.apply(index);
-        }
-        return row;
+    static int[] row(int size, IntUnaryOperator cell) {
+        return IntStream.range(0, size).map(cell).toArray();
     }
 }

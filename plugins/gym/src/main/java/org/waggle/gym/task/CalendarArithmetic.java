@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
+import org.waggle.common.storage.Json;
 
 /** Generates {@code calendar_arithmetic} problems about weekdays, days between dates and leap years. */
 @Doc("calendar_arithmetic: weekdays, date differences and leap years. Short form: weekday_of_date" + " 2023-10-28=.")
@@ -79,7 +80,7 @@ public record CalendarArithmetic(
     @Override
     public Optional<GymQuestion> draw(SequentialRandom random) {
         CalendarQuestion asked = random.of(questions);
-        return Optional.of(question(asked, GymJson.tree(asked.parameters(this, random))));
+        return Optional.of(question(asked, Json.tree(asked.parameters(this, random))));
     }
 
     /** Samples a date in the configured year. */

@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import java.util.ArrayList;
 import java.util.List;
+import org.waggle.common.storage.Json;
 
 /** Reads and writes JSON metadata. Invalid input throws {@link IllegalArgumentException}. */
 final class GymJson {
@@ -31,10 +31,6 @@ final class GymJson {
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("Cannot write metadata", e);
         }
-    }
-
-    static JsonNode tree(Object value) {
-        return MAPPER.valueToTree(value);
     }
 
     static long integer(JsonNode metadata, String name, long low, long high) {
@@ -64,12 +60,8 @@ final class GymJson {
     static List<String> texts(JsonNode metadata, String name, int max) {
         JsonNode list = metadata.path(name);
         require(list.isArray() && !list.isEmpty() && list.size() <= max, name);
-        List<String> texts = new ArrayList<>();
-        for (JsonNode text : list) {
-            require(text.isTextual(), name);
-            texts.add(text.asText());
-        }
-        return texts;
+        list.forEach(text -> require(text.isTextual(), name));
+        return Json.elements(list).map(JsonNode::asText).toList();
     }
 
     static void require(boolean condition, String name) {

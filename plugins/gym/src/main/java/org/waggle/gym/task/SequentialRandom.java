@@ -1,6 +1,7 @@
 package org.waggle.gym.task;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.waggle.common.data.Seed;
 
@@ -41,10 +42,7 @@ final class SequentialRandom {
     <T> List<T> shuffled(List<T> things) {
         List<T> shuffled = new ArrayList<>(things);
         for (int index = shuffled.size() - 1; index > 0; index--) {
-            int other = from(0, index);
-            T kept = shuffled.get(index);
-            shuffled.set(index, shuffled.get(other));
-            shuffled.set(other, kept);
+            Collections.swap(shuffled, index, from(0, index));
         }
         return shuffled;
     }

@@ -1,5 +1,6 @@
 package org.waggle.gym.task;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import org.waggle.common.data.Chat;
@@ -7,21 +8,10 @@ import org.waggle.common.data.Chat;
 /** The system prompt that precedes a question. */
 public enum SystemPrompt {
     /** No system prompt. */
-    NONE {
-        @Override
-        Chat chat(String question) {
-            return Chat.NONE;
-        }
-    },
+    NONE,
+
     /** reasoning-gym's default system prompt. */
-    DEFAULT {
-        @Override
-        Chat chat(String question) {
-            ObjectNode chat = JsonNodeFactory.instance.objectNode();
-            chat.putArray("messages").add(message("system", TEXT)).add(message("user", question));
-            return new Chat(chat.toString());
-        }
-    };
+    DEFAULT;
 
     /** {@code SYSTEM_PROMPTS["default"]} of reasoning-gym. */
     static final String TEXT = """
@@ -32,9 +22,14 @@ public enum SystemPrompt {
             """;
 
     /** Wraps a question in a chat, or returns {@link Chat#NONE} to keep it plain text. */
-    abstract Chat chat(String question);
-
-    private static ObjectNode message(String role, String content) {
-        return JsonNodeFactory.instance.objectNode().put("role", role).put("content", content);
+    Chat chat(String question) {
+        if (this == NONE) {
+            return Chat.NONE;
+        }
+        ObjectNode chat = JsonNodeFactory.instance.objectNode();
+        ArrayNode messages = chat.putArray("messages");
+        messages.addObject().put("role", "system").put("content", TEXT);
+        messages.addObject().put("role", "user").put("content", question);
+        return new Chat(chat.toString());
     }
 }
