@@ -3,6 +3,8 @@ package org.waggle.executor.score.reward.math;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
+import java.util.stream.IntStream;
 import org.waggle.executor.score.reward.math.MathExpression.Call;
 import org.waggle.executor.score.reward.math.MathExpression.Items;
 import org.waggle.executor.score.reward.math.MathExpression.Matrix;
@@ -99,7 +101,7 @@ final class Equivalence {
             return equalItems(left, right);
         }
         if (left instanceof Matrix wanted && right instanceof Matrix given) {
-            return equalMatrices(wanted, given);
+            return pairwise(wanted.rows(), given.rows(), Equivalence::sameOrder);
         }
         if (isUnion(left) && isUnion(right)) {
             return sameSet(((Call) left).arguments(), ((Call) right).arguments());
@@ -163,15 +165,12 @@ final class Equivalence {
     }
 
     private static boolean sameOrder(List<MathExpression> left, List<MathExpression> right) {
-        if (left.size() != right.size()) {
-            return false;
-        }
-        for (int i = 0; i < left.size(); i++) {
-            if (!equal(left.get(i), right.get(i))) {
-                return false;
-            }
-        }
-        return true;
+        return pairwise(left, right, Equivalence::equal);
+    }
+
+    private static <T> boolean pairwise(List<T> left, List<T> right, BiPredicate<T, T> agree) {
+        return left.size() == right.size()
+                && IntStream.range(0, left.size()).allMatch(i -> agree.test(left.get(i), right.get(i)));
     }
 
     private static boolean sameSet(List<MathExpression> left, List<MathExpression> right) {
@@ -179,19 +178,6 @@ final class Equivalence {
                 && right.size() <= MAX_ITEMS
                 && left.stream().allMatch(one -> right.stream().anyMatch(other -> equal(one, other)))
                 && right.stream().allMatch(one -> left.stream().anyMatch(other -> equal(other, one)));
-    }
-
-    private static boolean equalMatrices(Matrix left, Matrix right) {
-        List<List<MathExpression>> rows = left.rows();
-        if (rows.size() != right.rows().size()) {
-            return false;
-        }
-        for (int i = 0; i < rows.size(); i++) {
-            if (!sameOrder(rows.get(i), right.rows().get(i))) {
-                return false;
-            }
-        }
-        return true;
     }
 
     private static boolean isUnion(MathExpression expression) {

@@ -20,6 +20,10 @@ sealed interface MathExpression {
         static Call of(String function, MathExpression... arguments) {
             return new Call(function, List.of(arguments));
         }
+
+        boolean isNegation() {
+            return function.equals("-") && arguments.size() == 1;
+        }
     }
 
     /**

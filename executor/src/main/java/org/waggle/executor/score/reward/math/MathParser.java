@@ -17,6 +17,7 @@ import org.waggle.executor.score.reward.math.MathExpression.Words;
 final class MathParser {
     private static final int LONGEST = 1000;
     private static final Set<String> RELATIONS = Set.of("=", "≠", "<", "≤", ">", "≥");
+    private static final Set<String> SIGNS = Set.of("+", "-", "\\pm", "\\mp");
     private static final Set<String> ENDS = Set.of(
             ")",
             "]",
@@ -120,7 +121,7 @@ final class MathParser {
 
     MathExpression sum() {
         MathExpression sum = product();
-        while (Set.of("+", "-", "\\pm", "\\mp").contains(tokens.peek())) {
+        while (SIGNS.contains(tokens.peek())) {
             sum = Call.of(tokens.take(), sum, product());
         }
         return sum;
@@ -162,9 +163,7 @@ final class MathParser {
 
     /** Combines adjacent values into an implicit product, or a mixed number such as {@code -1\frac{1}{2}}. */
     private MathExpression beside(MathExpression one, MathExpression other, boolean isDigit) {
-        if (one instanceof Call call
-                && call.function().equals("-")
-                && call.arguments().size() == 1) {
+        if (one instanceof Call call && call.isNegation()) {
             return Call.of("-", beside(call.arguments().get(0), other, isDigit));
         }
         if (one instanceof Literal && other instanceof Literal && isDigit) {
@@ -175,9 +174,7 @@ final class MathParser {
 
     /** Parses the rest of the fraction in a mixed number such as {@code 3 1/2}, given its numerator. */
     private MathExpression plainFraction(MathExpression above) {
-        if (!tokens.skip("/")) {
-            throw MathTokenStream.unreadable();
-        }
+        tokens.require("/");
         return Call.of("/", above, power());
     }
 
@@ -202,10 +199,7 @@ final class MathParser {
     }
 
     MathExpression signed() {
-        if (tokens.peek().equals("-")
-                || tokens.peek().equals("+")
-                || tokens.peek().equals("\\pm")
-                || tokens.peek().equals("\\mp")) {
+        if (SIGNS.contains(tokens.peek())) {
             String sign = tokens.take();
             tokens.deeper();
             MathExpression value = signed();

@@ -26,9 +26,7 @@ final class MathTokenStream {
     /** Consumes and returns the next token; throws at the end. */
     String take() {
         String token = peek();
-        if (token.equals(END)) {
-            throw unreadable();
-        }
+        check(!token.equals(END));
         next++;
         return token;
     }
@@ -51,26 +49,26 @@ final class MathTokenStream {
     }
 
     void require(String token) {
-        if (!skip(token)) {
-            throw unreadable();
-        }
+        check(skip(token));
     }
 
     void requireEnd() {
-        if (next < tokens.size()) {
-            throw unreadable();
-        }
+        check(next >= tokens.size());
     }
 
     /** Increments the recursion depth; throws if it exceeds the limit. */
     void deeper() {
-        if (++depth > MAX_DEPTH) {
-            throw unreadable();
-        }
+        check(++depth <= MAX_DEPTH);
     }
 
     void higher() {
         depth--;
+    }
+
+    static void check(boolean isReadable) {
+        if (!isReadable) {
+            throw unreadable();
+        }
     }
 
     static RuntimeException unreadable() {

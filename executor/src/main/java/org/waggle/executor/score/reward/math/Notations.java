@@ -42,7 +42,7 @@ final class Notations {
     private static boolean isPercentage(MathExpression expression) {
         return expression instanceof Call call
                 && (call.function().equals("%")
-                        || (isNegative(call) && isPercentage(call.arguments().get(0))));
+                        || (call.isNegation() && isPercentage(call.arguments().get(0))));
     }
 
     private static MathExpression withoutPercent(MathExpression expression) {
@@ -50,11 +50,7 @@ final class Notations {
             return expression;
         }
         MathExpression inside = call.arguments().get(0);
-        return isNegative(call) ? Call.of("-", withoutPercent(inside)) : inside;
-    }
-
-    private static boolean isNegative(Call call) {
-        return call.function().equals("-") && call.arguments().size() == 1;
+        return call.isNegation() ? Call.of("-", withoutPercent(inside)) : inside;
     }
 
     /** Detects values such as 0.5 and 0.5 %, whose percent sign is not optional because 0.5 could also mean 50 %. */
@@ -66,7 +62,7 @@ final class Notations {
      * Returns whether the answer has the ground truth's digits but omits the subscript that gives their number base.
      */
     private static boolean isWithoutBase(MathExpression wanted, MathExpression given) {
-        if (wanted instanceof Call one && given instanceof Call other && isNegative(one) && isNegative(other)) {
+        if (wanted instanceof Call one && given instanceof Call other && one.isNegation() && other.isNegation()) {
             return isWithoutBase(one.arguments().get(0), other.arguments().get(0));
         }
         if (!(wanted instanceof Symbol symbol) || !(given instanceof Literal literal)) {

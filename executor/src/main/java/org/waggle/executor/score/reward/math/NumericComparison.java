@@ -127,9 +127,7 @@ final class NumericComparison {
     }
 
     private static Optional<BigDecimal> decimal(MathExpression expression) {
-        if (expression instanceof Call negative
-                && negative.function().equals("-")
-                && negative.arguments().size() == 1) {
+        if (expression instanceof Call negative && negative.isNegation()) {
             return decimal(negative.arguments().get(0)).map(BigDecimal::negate);
         }
         return expression instanceof Literal literal && literal.isDecimal()

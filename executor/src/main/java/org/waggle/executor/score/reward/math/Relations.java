@@ -2,6 +2,7 @@ package org.waggle.executor.score.reward.math;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.waggle.executor.score.reward.math.MathExpression.Call;
 import org.waggle.executor.score.reward.math.MathExpression.Items;
 import org.waggle.executor.score.reward.math.MathExpression.Relation;
@@ -21,15 +22,8 @@ final class Relations {
     static boolean equal(Relation left, Relation right) {
         Relation wanted = rising(shortened(left));
         Relation given = rising(shortened(right));
-        if (!wanted.signs().equals(given.signs())) {
-            return false;
-        }
-        for (int i = 0; i < wanted.signs().size(); i++) {
-            if (!equalLinks(wanted, given, i)) {
-                return false;
-            }
-        }
-        return true;
+        return wanted.signs().equals(given.signs())
+                && IntStream.range(0, wanted.signs().size()).allMatch(link -> equalLinks(wanted, given, link));
     }
 
     private static boolean equalLinks(Relation wanted, Relation given, int link) {

@@ -107,9 +107,7 @@ final class ValueParser {
     private MathExpression bracketed(String open) {
         MathExpression inside = outer.list("?");
         String close = tokens.take();
-        if (!close.equals(")") && !close.equals("]")) {
-            throw MathTokenStream.unreadable();
-        }
+        MathTokenStream.check(close.equals(")") || close.equals("]"));
         return inside instanceof Items items ? new Items(open + close, items.items()) : inside;
     }
 
@@ -127,9 +125,7 @@ final class ValueParser {
         }
         int brace = token.indexOf('{');
         if (token.startsWith("\\begin")) {
-            if (brace < 0) {
-                throw MathTokenStream.unreadable();
-            }
+            MathTokenStream.check(brace >= 0);
             return matrix(token.substring(brace));
         }
         if (brace > 1) {
@@ -151,9 +147,7 @@ final class ValueParser {
 
     /** Parses a LaTeX command that has no special handling, such as a Greek letter, as a symbol. */
     private MathExpression named(String token) {
-        if (token.length() < 3) {
-            throw MathTokenStream.unreadable();
-        }
+        MathTokenStream.check(token.length() >= 3);
         return symbol(token);
     }
 
@@ -245,9 +239,7 @@ final class ValueParser {
     }
 
     private MathExpression matrix(String environment) {
-        if (!environment.matches("\\{[a-zA-Z]?(matrix|array)\\*?}")) {
-            throw MathTokenStream.unreadable();
-        }
+        MathTokenStream.check(environment.matches("\\{[a-zA-Z]?(matrix|array)\\*?}"));
         List<List<MathExpression>> rows = new ArrayList<>();
         rows.add(new ArrayList<>());
         if (environment.startsWith("{array")) {
