@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.waggle.agents.reward.Unsampled;
 import org.waggle.common.data.Action;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
@@ -22,6 +21,7 @@ import org.waggle.common.spi.LearnedReward;
 import org.waggle.common.spi.StepContext;
 import org.waggle.common.storage.Json;
 import org.waggle.executor.Examples;
+import org.waggle.executor.score.reward.Unsampled;
 
 /** Episodes for tests, without a model. */
 public final class Played {

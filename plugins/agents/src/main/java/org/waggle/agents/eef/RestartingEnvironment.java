@@ -3,7 +3,6 @@ package org.waggle.agents.eef;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.waggle.agents.reward.Unsampled;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.Problem;
@@ -12,6 +11,7 @@ import org.waggle.common.episode.Trajectory;
 import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Episode;
 import org.waggle.common.storage.Json;
+import org.waggle.executor.score.reward.Unsampled;
 
 /** Opens another environment's episodes at the states that {@link ExpertRestarts} chooses. */
 record RestartingEnvironment(Environment environment, ExpertRestarts settings) implements Environment {

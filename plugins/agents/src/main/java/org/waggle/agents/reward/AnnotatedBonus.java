@@ -23,6 +23,7 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.spi.LearnedReward;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
+import org.waggle.executor.score.reward.Unsampled;
 
 /**
  * ONI, online intrinsic rewards from LLM feedback (arXiv:2410.23022). An annotator labels observations as helpful or

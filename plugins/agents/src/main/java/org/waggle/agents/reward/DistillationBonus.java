@@ -64,10 +64,6 @@ public record DistillationBonus(
         Moments moments() {
             return new Moments(count, mean, squares);
         }
-
-        double deviation() {
-            return moments().deviation();
-        }
     }
 
     public DistillationBonus {
@@ -91,7 +87,7 @@ public record DistillationBonus(
     private static Function<String, Double> normalized(State state) {
         TextMlp target = TextMlp.read(state.target());
         TextMlp predictor = TextMlp.read(state.predictor());
-        double deviation = state.bonuses().deviation();
+        double deviation = state.bonuses().moments().deviation();
         return text -> deviation > 0 ? bonus(target, predictor, TextFeatures.of(text)) / deviation : 0;
     }
 

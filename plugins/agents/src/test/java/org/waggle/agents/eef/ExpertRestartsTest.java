@@ -13,7 +13,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.waggle.agents.Played;
 import org.waggle.agents.maze.Maze;
-import org.waggle.agents.reward.Unsampled;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
@@ -21,6 +20,7 @@ import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Episode;
 import org.waggle.common.storage.Json;
 import org.waggle.executor.rollout.episode.EnvironmentReward;
+import org.waggle.executor.score.reward.Unsampled;
 
 class ExpertRestartsTest {
     private static final Maze MAZE = new Maze(12, 0, false, List.of("score"), 0, 0);

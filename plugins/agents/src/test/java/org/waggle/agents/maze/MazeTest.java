@@ -15,7 +15,6 @@ import org.waggle.agents.Played;
 import org.waggle.agents.composer.Gate;
 import org.waggle.agents.composer.GatedByPriority;
 import org.waggle.agents.reward.ScoreIncrements;
-import org.waggle.agents.reward.Unsampled;
 import org.waggle.common.data.Action;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.Scores;
@@ -26,6 +25,7 @@ import org.waggle.common.spi.Episode;
 import org.waggle.executor.Examples;
 import org.waggle.executor.rollout.episode.EnvironmentReward;
 import org.waggle.executor.score.composer.WeightedSum;
+import org.waggle.executor.score.reward.Unsampled;
 
 class MazeTest {
     private static final List<String> ALL = List.of("success", "score", "outcome", "look", "cells");

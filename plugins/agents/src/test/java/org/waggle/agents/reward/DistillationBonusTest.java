@@ -25,8 +25,10 @@ class DistillationBonusTest {
                 .flatMap(i -> Collections.nCopies(1 << i, STATES.get(i)).stream())
                 .toList();
         byte[] state = Played.step(reward, new byte[0], 1, visits);
-        double deviation =
-                Bytes.read(state, DistillationBonus.State.class).bonuses().deviation();
+        double deviation = Bytes.read(state, DistillationBonus.State.class)
+                .bonuses()
+                .moments()
+                .deviation();
         return DoubleStream.of(Played.scores(reward, state, STATES))
                 .map(bonus -> bonus * deviation)
                 .toArray();

@@ -62,12 +62,8 @@ public final class RewardRequest {
                 .anyMatch(completion -> completion.output().isPresent());
     }
 
-    /** Returns the dataset's own columns with their JSON types, each repeated for every completion. */
-    static ObjectNode typed(Group group) {
-        return typed(group.problem(), group.size());
-    }
-
-    private static ObjectNode typed(Problem problem, int size) {
+    /** Returns the dataset's own columns with their JSON types, each repeated for {@code size} completions. */
+    static ObjectNode typed(Problem problem, int size) {
         ObjectNode columns = JsonNodeFactory.instance.objectNode();
         ReservedExtra.json(problem, ReservedExtra.COLUMNS)
                 .properties()

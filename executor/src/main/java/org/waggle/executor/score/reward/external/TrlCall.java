@@ -132,7 +132,8 @@ public record TrlCall(FunctionReward reward, WorkerProgram program, TrainerState
         if (call.hasEnvironment()) {
             request.putArray("episodes");
         }
-        return call.mismatch(request, process);
+        JsonNode response = process.apply(request.put("scores_media", call.scoresMedia()));
+        return Optional.ofNullable(response.get("mismatch")).map(JsonNode::asText);
     }
 
     /**
@@ -207,7 +208,7 @@ public record TrlCall(FunctionReward reward, WorkerProgram program, TrainerState
                 // As text, so that decimals keep all their digits.
                 .put("row", group.problem().extra().getOrDefault(ReservedExtra.ROW, "{}"));
         request.put("has_outputs", RewardRequest.hasOutputs(group)).set("text", text);
-        request.set("typed", RewardRequest.typed(group));
+        request.set("typed", RewardRequest.typed(group.problem(), group.size()));
         request.set("state", Json.tree(state));
         return RewardRequest.withImages(request, group.problem());
     }

@@ -1,4 +1,4 @@
-package org.waggle.agents.reward;
+package org.waggle.executor.score.reward;
 
 import java.util.List;
 import java.util.Map;
