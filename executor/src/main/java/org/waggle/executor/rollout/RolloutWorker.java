@@ -42,12 +42,6 @@ public record RolloutWorker(
         @Nullable CandidateScorer scorer)
         implements Serializable {
 
-    /** A worker with a fixed number of slots, whose sampler calls no reward. */
-    public RolloutWorker(
-            Guarded<Task> task, Split split, GroupSampler sampler, Seed runSeed, Seed drawSeed, int slots) {
-        this(task, split, sampler, runSeed, drawSeed, SlotPlanner.fixed(slots), null);
-    }
-
     /** Samples the groups from a loaded policy, and returns them in request order. */
     public List<Group> run(OpenPolicy policy, long version, List<RolloutRequest> wanted) {
         return sampling().run(policy, version, ids(wanted), requests(policy.spec(), policy.prompts(), wanted));

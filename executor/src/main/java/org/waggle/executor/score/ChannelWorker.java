@@ -41,11 +41,6 @@ public record ChannelWorker(
         rewards = OwnRowsOnly.wrap(rewards);
     }
 
-    /** Creates a worker that stops the run if a channel fails. */
-    public ChannelWorker(SortedMap<String, Reward> rewards, int timeoutSeconds, StepContext context) {
-        this(rewards, timeoutSeconds, FailedReward.STOP, context);
-    }
-
     /** Returns a copy with the given optional columns: the dataset columns that only some problems have. */
     public ChannelWorker with(Set<String> optionalColumns) {
         return new ChannelWorker(rewards, timeoutSeconds, whenFailed, context.with(optionalColumns));

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.ScoredGroup;
+import org.waggle.common.recipe.FailedReward;
 import org.waggle.common.spi.CompletionVerifier;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Verifier.UnfinishedReasoning;
@@ -34,7 +35,8 @@ class OwnRowsOnlyTest {
 
     private static ScoredGroup scored(String answer, Map<String, String> extra) {
         Map<String, Reward> rewards = Map.of("math", MATH, "keyword", new Keyword(UnfinishedReasoning.ZERO));
-        return ScoreWorker.summing(new ChannelWorker(new TreeMap<>(rewards), 60, Examples.CONTEXT), "")
+        return ScoreWorker.summing(
+                        new ChannelWorker(new TreeMap<>(rewards), 60, FailedReward.STOP, Examples.CONTEXT), "")
                 .score(Examples.group(new Problem("p", "?", answer, extra), "2", "3"));
     }
 

@@ -19,6 +19,7 @@ import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.data.Scores;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.FailedReward;
 import org.waggle.common.spi.Composer;
 import org.waggle.common.spi.Evaluator;
 import org.waggle.common.spi.Reward;
@@ -46,7 +47,7 @@ class ScoreTest {
     }
 
     private static ChannelWorker channels(Map<String, Reward> rewards) {
-        return new ChannelWorker(new TreeMap<>(rewards), 300, Examples.CONTEXT);
+        return new ChannelWorker(new TreeMap<>(rewards), 300, FailedReward.STOP, Examples.CONTEXT);
     }
 
     private static EvaluationWorker evaluation(Evaluator evaluator) {

@@ -18,6 +18,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Scores;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.FailedReward;
 import org.waggle.common.spi.Evaluator;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
@@ -47,7 +48,7 @@ class ScoringQueueTest {
     }
 
     private static ChannelWorker channels(Map<String, Reward> rewards) {
-        return new ChannelWorker(new TreeMap<>(rewards), 60, Examples.CONTEXT);
+        return new ChannelWorker(new TreeMap<>(rewards), 60, FailedReward.STOP, Examples.CONTEXT);
     }
 
     private static List<List<Double>> scores(int groups, Map<String, Reward> rewards) {

@@ -18,6 +18,7 @@ import org.waggle.common.data.TokenTrace;
 import org.waggle.common.episode.Trajectory;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Components;
+import org.waggle.common.recipe.FailedReward;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
 import org.waggle.common.storage.Json;
@@ -67,7 +68,10 @@ public record PlayedRewards(
         }
         try {
             ChannelWorker worker = new ChannelWorker(
-                            new TreeMap<>(channel), timeoutSeconds, StepContext.single(chosen.seed()))
+                            new TreeMap<>(channel),
+                            timeoutSeconds,
+                            FailedReward.STOP,
+                            StepContext.single(chosen.seed()))
                     .with(chosen.optionalColumns());
             Scores scores = Objects.requireNonNull(
                     ScoreWorker.summing(worker, name).score(group).channels().get(name));

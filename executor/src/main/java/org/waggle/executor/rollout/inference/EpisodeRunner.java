@@ -66,6 +66,11 @@ public record EpisodeRunner(Guarded<Environment> environment, EpisodeRecipe limi
      */
     public void validate(ModelSpec model, SamplingSettings settings) {
         requireChatTemplate(model);
+        requireRoomForPrompt(model, settings);
+    }
+
+    /** Validates that a completion of the maximum length does not fill the model's context. */
+    static void requireRoomForPrompt(ModelSpec model, SamplingSettings settings) {
         int positions = model.text().maxPositions();
         Check.that(
                 settings.maxTokens() < positions,

@@ -9,7 +9,6 @@ import org.waggle.common.data.Completion;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
-import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.DecodingSession;
 import org.waggle.common.spi.Sampler;
@@ -116,12 +115,8 @@ public record InferenceGenerator(OpenPolicy policy) implements AutoCloseable {
 
     private int[] tokens(Problem problem, SamplingSettings settings) {
         int[] tokens = policy.prompts().tokens(problem);
+        EpisodeRunner.requireRoomForPrompt(policy.spec(), settings);
         int positions = policy.spec().text().maxPositions();
-        Check.that(
-                settings.maxTokens() < positions,
-                "max-tokens",
-                settings.maxTokens(),
-                "must be less than %d, the model's context length".formatted(positions));
         int room = positions - settings.maxTokens();
         if (tokens.length == 0 || tokens.length > room) {
             throw RunException.input(

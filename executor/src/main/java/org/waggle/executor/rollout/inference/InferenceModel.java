@@ -40,11 +40,6 @@ public record InferenceModel(
     /** Tokens whose logits are held at once. */
     public static final int HEAD_CHUNK_TOKENS = 1024;
 
-    /** Creates a model whose limits in training are unknown. */
-    public InferenceModel(Model model, Precision precision, Map<String, String> columns) {
-        this(model, precision, columns, null);
-    }
-
     /** Saves the columns and the limits of training with an export. */
     public void saveTraining(SavedSettings settings) {
         settings.saveFiles(trainingFiles());
@@ -111,12 +106,7 @@ public record InferenceModel(
                 spec().prompts() instanceof PromptRecipe.Chat chat ? chat : new PromptRecipe.Chat("", Map.of());
         Map<String, String> merged = new TreeMap<>(saved.variables());
         merged.putAll(variables);
-        return new InferenceModel(
-                model.with(
-                        new PromptRecipe.Chat(system.isEmpty() ? saved.system() : system, merged, saved.toolFormat())),
-                precision,
-                columns,
-                limits);
+        return with(new PromptRecipe.Chat(system.isEmpty() ? saved.system() : system, merged, saved.toolFormat()));
     }
 
     /**

@@ -9,8 +9,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.waggle.common.data.Problem;
-import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.data.Split;
 import org.waggle.common.spi.Evaluator;
@@ -25,14 +23,14 @@ import org.waggle.common.spi.Task;
  * @param sampler the sampler to evaluate with; null for plain sampling
  */
 public record CombinedEvaluator(
-        List<Evaluator> evaluators, @Nullable Sampler sampler) implements Evaluator {
+        List<Evaluator> evaluators, @Nullable Sampler sampler) implements EvaluatorWrapper {
     public CombinedEvaluator {
         evaluators = List.copyOf(evaluators);
     }
 
     @Override
-    public int problems() {
-        return evaluators.get(0).problems();
+    public Evaluator evaluator() {
+        return evaluators.get(0);
     }
 
     @Override
@@ -48,21 +46,6 @@ public record CombinedEvaluator(
     @Override
     public Optional<Sampler> search() {
         return Optional.ofNullable(sampler);
-    }
-
-    @Override
-    public int samples() {
-        return evaluators.get(0).samples();
-    }
-
-    @Override
-    public SamplingSettings sampling() {
-        return evaluators.get(0).sampling();
-    }
-
-    @Override
-    public Problem asked(Problem problem) {
-        return evaluators.get(0).asked(problem);
     }
 
     @Override

@@ -2,6 +2,7 @@ package org.waggle.executor.score.evaluator;
 
 import java.util.List;
 import java.util.function.IntToDoubleFunction;
+import java.util.stream.IntStream;
 import org.waggle.common.data.Auto;
 import org.waggle.common.data.Choice;
 import org.waggle.common.data.Completion;
@@ -47,12 +48,9 @@ public record PassAtK(
 
     @Override
     public IntToDoubleFunction metricAtK(List<Completion> completions, boolean[] right) {
-        int correct = 0;
-        for (boolean each : right) {
-            correct += each ? 1 : 0;
-        }
-        int all = correct;
-        return count -> pass(right.length, all, count);
+        int correct =
+                (int) IntStream.range(0, right.length).filter(i -> right[i]).count();
+        return count -> pass(right.length, correct, count);
     }
 
     private static double pass(int n, int correct, int count) {

@@ -1,9 +1,7 @@
 package org.waggle.executor.score.reward;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.re2j.Pattern;
 import com.networknt.schema.JsonSchema;
 import com.networknt.schema.JsonSchemaException;
@@ -23,6 +21,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.CompletionVerifier;
 import org.waggle.common.spi.Verifier.UnfinishedReasoning;
+import org.waggle.common.storage.Json;
 
 /** 1 if the completion is one JSON value that a JSON Schema (draft 2020-12) allows, else 0. */
 @Doc("Returns 1 if the completion is one JSON value that matches the schema, ignoring surrounding"
@@ -33,8 +32,6 @@ public record JsonSchemaMatch(
 
         @Default("zero") @Doc(UnfinishedReasoning.DOC) UnfinishedReasoning unfinishedReasoning)
         implements CompletionVerifier {
-    private static final ObjectMapper MAPPER =
-            new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
     /** Compiled schemas, cached per JVM. */
     private static final Map<String, JsonSchema> COMPILED = new ConcurrentHashMap<>();
@@ -51,7 +48,7 @@ public record JsonSchemaMatch(
     }
 
     private static JsonSchema compiled(String schema) throws JsonProcessingException {
-        JsonNode node = MAPPER.readTree(schema);
+        JsonNode node = Json.parse(schema);
         Check.that(node.isObject(), "schema", schema, "must be a JSON object");
         SpecVersion.VersionFlag version =
                 SpecVersionDetector.detectOptionalVersion(node, false).orElse(SpecVersion.VersionFlag.V202012);
@@ -83,7 +80,7 @@ public record JsonSchemaMatch(
     @Override
     public double verify(Problem problem, Completion completion) {
         try {
-            JsonNode value = MAPPER.readTree(completion.text());
+            JsonNode value = Json.parse(completion.text());
             return !value.isMissingNode() && validator().validate(value).isEmpty() ? 1 : 0;
         } catch (JsonProcessingException | ArithmeticException | NumberFormatException e) {
             // Invalid JSON, or a number outside the validator's range.

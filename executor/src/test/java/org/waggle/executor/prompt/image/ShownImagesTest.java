@@ -60,6 +60,7 @@ import org.waggle.executor.model.architecture.LlamaConfig;
 import org.waggle.executor.model.policy.ImageTower;
 import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.policy.OpenPolicy;
+import org.waggle.executor.model.policy.SlotPlanner;
 import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.model.storage.StoredWeights;
 import org.waggle.executor.rollout.RolloutRequest;
@@ -132,7 +133,7 @@ class ShownImagesTest {
 
     private static List<Group> sampled(OpenPolicy policy, int samples) {
         SingleTurns sampler = new SingleTurns(new Guarded<>("sampler", new PlainSampler(Examples.SAMPLING), 600));
-        return new RolloutWorker(TASK, Split.TRAIN, sampler, SEED, SEED, 2)
+        return new RolloutWorker(TASK, Split.TRAIN, sampler, SEED, SEED, SlotPlanner.fixed(2), null)
                 .run(
                         policy,
                         0,

@@ -46,6 +46,7 @@ import org.waggle.executor.call.guard.Guarded;
 import org.waggle.executor.learn.advantage.GeneralizedAdvantage;
 import org.waggle.executor.model.ModelFolder;
 import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.SlotPlanner;
 import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.prompt.EpisodeFormat;
 import org.waggle.executor.prompt.task.Addition;
@@ -117,7 +118,8 @@ class EpisodesTest {
                 new Episodes(environment, limits, new SamplingSettings(1, 0, 1, 0, maxTokens), 4),
                 new Seed(1),
                 new Seed(2),
-                4);
+                SlotPlanner.fixed(4),
+                null);
         RolloutRequest request = new RolloutRequest(new GroupId(1, 0, 0), 0, 0, samples, 0);
         return worker.run(MODEL, new ScriptedPolicy(TOKENIZER, turns), 0, List.of(request))
                 .get(0);

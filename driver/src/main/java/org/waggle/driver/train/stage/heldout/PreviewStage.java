@@ -23,6 +23,7 @@ import org.waggle.driver.train.stage.Batches;
 import org.waggle.driver.train.stage.RolloutStage;
 import org.waggle.executor.call.guard.Guarded;
 import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.SlotPlanner;
 import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.rollout.ContextLengthCheck;
 import org.waggle.executor.rollout.RolloutRequest;
@@ -65,7 +66,8 @@ public final class PreviewStage {
                         context.engine().componentTimeoutSeconds())),
                 context.seed(),
                 context.seed().at("preview"),
-                Math.min(prompts(), context.engine().slots()));
+                SlotPlanner.fixed(Math.min(prompts(), context.engine().slots())),
+                null);
         context.describe("step %d · preview".formatted(step));
         List<ArrowBatch> batches =
                 new HeldOutSampling(context).run(worker, requests, policies, RolloutStage.NO_NOTES, Transfers::collect);

@@ -17,6 +17,7 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.Precision;
 import org.waggle.common.data.Problem;
+import org.waggle.common.data.Records;
 import org.waggle.common.data.Remark;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Scores;
@@ -262,16 +263,7 @@ public record JudgeReward(
      * greedy decoding.
      */
     public SamplingSettings settings(int samples) {
-        return samples > 1
-                ? sampling
-                : new SamplingSettings(
-                        0,
-                        sampling.topK(),
-                        sampling.topP(),
-                        sampling.minP(),
-                        sampling.minTokens(),
-                        sampling.maxTokens(),
-                        sampling.stop());
+        return samples > 1 ? sampling : Records.with(sampling, "temperature", 0.0);
     }
 
     /** Returns the value of a component's key {@code judge}, which must be an LLM judge. */

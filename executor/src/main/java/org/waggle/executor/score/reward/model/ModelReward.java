@@ -21,6 +21,7 @@ import org.waggle.common.recipe.Quantization;
 import org.waggle.common.spi.Resource;
 import org.waggle.common.spi.StepContext;
 import org.waggle.executor.engine.config.ClassifierConfig;
+import org.waggle.executor.learn.objective.Logistic;
 import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.policy.OpenPolicy;
 import org.waggle.executor.prompt.task.PromptTemplate;
@@ -162,10 +163,7 @@ public record ModelReward(
                 case LAST -> values[values.length - 1];
                 case SHARE ->
                     (double) DoubleStream.of(values).filter(value -> value > 0).count() / values.length;
-                case PRODUCT ->
-                    DoubleStream.of(values)
-                            .map(value -> 1 / (1 + Math.exp(-value)))
-                            .reduce(1, (all, one) -> all * one);
+                case PRODUCT -> DoubleStream.of(values).map(Logistic::sigmoid).reduce(1, (all, one) -> all * one);
                 case MOST -> DoubleStream.of(values).max().orElseThrow();
                 case GEOMETRIC_MEAN ->
                     Math.exp(DoubleStream.of(values)

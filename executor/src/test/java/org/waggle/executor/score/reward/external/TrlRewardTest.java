@@ -23,6 +23,7 @@ import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Components;
+import org.waggle.common.recipe.FailedReward;
 import org.waggle.common.spi.Composer;
 import org.waggle.common.spi.Evaluator;
 import org.waggle.common.spi.Reward;
@@ -58,7 +59,7 @@ class TrlRewardTest {
     }
 
     private static ChannelWorker channels(Map<String, Reward> rewards) {
-        return new ChannelWorker(new TreeMap<>(rewards), 300, Examples.CONTEXT);
+        return new ChannelWorker(new TreeMap<>(rewards), 300, FailedReward.STOP, Examples.CONTEXT);
     }
 
     private static ScoredGroup scored(Map<String, Reward> rewards, Problem problem, String... texts) {
