@@ -10,6 +10,7 @@
   <dependencies>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-common</artifactId></dependency>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-executor</artifactId></dependency>
+    <dependency><groupId>org.apache.commons</groupId><artifactId>commons-math3</artifactId><version>${commons-math.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
   </dependencies>
 

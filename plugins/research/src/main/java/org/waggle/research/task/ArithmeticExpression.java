@@ -1,6 +1,7 @@
 package org.waggle.research.task;
 
 import java.util.Optional;
+import org.apache.commons.math3.fraction.BigFraction;
 
 /**
  * An arithmetic expression.
@@ -8,7 +9,7 @@ import java.util.Optional;
  * @param compound true if it needs parentheses as an operand
  * @param value its exact value, empty if it divides by zero
  */
-record ArithmeticExpression(String text, boolean compound, Optional<Rational> value) {
+record ArithmeticExpression(String text, boolean compound, Optional<BigFraction> value) {
     static ArithmeticExpression of(ArithmeticExpression left, Operator operator, ArithmeticExpression right) {
         return new ArithmeticExpression(
                 left.operand() + operator.sign() + right.operand(),

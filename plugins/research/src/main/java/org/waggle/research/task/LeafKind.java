@@ -1,6 +1,7 @@
 package org.waggle.research.task;
 
 import java.util.Optional;
+import org.apache.commons.math3.fraction.BigFraction;
 
 /** The operands of expressions: integers from 0 to 100, and their fractions, squares and cubes. */
 enum LeafKind {
@@ -28,11 +29,11 @@ enum LeafKind {
             case CUBE -> power(number, 3, number + "^3");
             case FRACTION ->
                 new ArithmeticExpression(
-                        number + "/" + denominator, true, Optional.of(Rational.of(number, denominator)));
+                        number + "/" + denominator, true, Optional.of(new BigFraction(number, denominator)));
         };
     }
 
     private static ArithmeticExpression power(int number, int exponent, String text) {
-        return new ArithmeticExpression(text, false, Optional.of(Rational.of((long) Math.pow(number, exponent), 1)));
+        return new ArithmeticExpression(text, false, Optional.of(new BigFraction((long) Math.pow(number, exponent))));
     }
 }

@@ -1,6 +1,7 @@
 package org.waggle.research.task;
 
 import java.util.Optional;
+import org.apache.commons.math3.fraction.BigFraction;
 
 /** The four operations of arithmetic. */
 enum Operator {
@@ -20,12 +21,12 @@ enum Operator {
     }
 
     /** The result, empty for a division by zero. */
-    Optional<Rational> apply(Rational left, Rational right) {
+    Optional<BigFraction> apply(BigFraction left, BigFraction right) {
         return switch (this) {
-            case PLUS -> Optional.of(left.plus(right));
-            case MINUS -> Optional.of(left.minus(right));
-            case TIMES -> Optional.of(left.times(right));
-            case DIVIDED_BY -> right.isZero() ? Optional.empty() : Optional.of(left.dividedBy(right));
+            case PLUS -> Optional.of(left.add(right));
+            case MINUS -> Optional.of(left.subtract(right));
+            case TIMES -> Optional.of(left.multiply(right));
+            case DIVIDED_BY -> right.equals(BigFraction.ZERO) ? Optional.empty() : Optional.of(left.divide(right));
         };
     }
 }

@@ -1,8 +1,11 @@
 package org.waggle.research.task;
 
+import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.math.RoundingMode;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.commons.math3.fraction.BigFraction;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
@@ -78,17 +81,24 @@ public record RandomCalculation(
         BigInteger block = BigInteger.valueOf(number).multiply(BigInteger.valueOf(blockLength(operations)));
         for (int index = 0; index < blockLength(operations); index++) {
             ArithmeticExpression expression = expressions.at(shuffle.permute(block.add(BigInteger.valueOf(index))));
-            Optional<Rational> value = expression.value();
+            Optional<BigFraction> value = expression.value();
             if (value.isPresent()) {
                 String text = expression.text();
                 return new Problem(
                         text,
                         new PromptTemplate(prompt).filled(Map.of(EXPRESSION, text)),
-                        value.get().toDecimal(decimals),
+                        decimal(value.get(), decimals),
                         Map.of());
             }
         }
         throw new IllegalStateException("Cannot generate problem " + number + ": all its expressions divide by zero");
+    }
+
+    /** Formats a value in plain decimal notation, rounding half to even. */
+    static String decimal(BigFraction value, int decimals) {
+        return new BigDecimal(value.getNumerator())
+                .divide(new BigDecimal(value.getDenominator()), decimals, RoundingMode.HALF_EVEN)
+                .toPlainString();
     }
 
     /**

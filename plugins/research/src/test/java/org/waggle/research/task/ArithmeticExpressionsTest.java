@@ -6,6 +6,7 @@ import java.math.BigInteger;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.commons.math3.fraction.BigFraction;
 import org.junit.jupiter.api.Test;
 
 class ArithmeticExpressionsTest {
@@ -54,7 +55,7 @@ class ArithmeticExpressionsTest {
         ArithmeticExpression divided = ArithmeticExpression.of(square, Operator.DIVIDED_BY, fraction);
         assertThat(divided.text()).isEqualTo("7^2÷(3/4)");
         // 49 ÷ 3/4 = 196/3
-        assertThat(divided.value()).isEqualTo(Optional.of(Rational.of(196, 3)));
+        assertThat(divided.value()).isEqualTo(Optional.of(new BigFraction(196, 3)));
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.LongStream;
+import org.apache.commons.math3.fraction.BigFraction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -101,5 +102,15 @@ class RandomCalculationTest {
         assertThatThrownBy(() -> new RandomCalculation(1, 4, PROMPT, 646_400))
                 .hasMessage(
                         "Invalid held-out: 646400 (must be >= 0 and less than the 646400 problems with 1 operations)");
+    }
+
+    @Test
+    void decimalsAreFixedAndHalvesGoToTheEvenNeighbour() {
+        assertThat(RandomCalculation.decimal(new BigFraction(3, 4), 4)).isEqualTo("0.7500");
+        assertThat(RandomCalculation.decimal(new BigFraction(-1, 3), 3)).isEqualTo("-0.333");
+        assertThat(RandomCalculation.decimal(new BigFraction(1, 8), 2)).isEqualTo("0.12");
+        assertThat(RandomCalculation.decimal(new BigFraction(3, 8), 2)).isEqualTo("0.38");
+        assertThat(RandomCalculation.decimal(new BigFraction(-1, 1000), 2)).isEqualTo("0.00");
+        assertThat(RandomCalculation.decimal(new BigFraction(1_000_000, 1), 0)).isEqualTo("1000000");
     }
 }
