@@ -14,18 +14,24 @@ import org.waggle.common.data.TrainingSequence;
  * The sequences of one forward pass, and which of their tokens to score. Sequences that share a prompt form a family,
  * whose prompt is computed once. Input tokens are packed without padding. A completion's last token is not an input,
  * because nothing is predicted from it.
+ *
+ * @param packing the tokens, which {@link #of} packs
+ * @param source the extra inputs for policies that need more than token ids. Outside training, they contain no
+ *     sequences
+ * @param returnsHiddenStates whether the scores include the hidden states of the scored tokens
+ * @param teacher the model that the policy is compared with on this batch, if any
+ * @param dropout the dropout of this batch's passes
+ * @param turn the batch's place among those that run at the same time
  */
-public final class TokenBatch {
-    private final List<Family> families;
-    private final int[] plan;
-    private final int[] sizes;
-    private final int[] predictors;
-    private final int[] targets;
-    private final Source source;
-    private final boolean returnsHiddenStates;
-    private final Optional<Teacher> teacher;
-    private final Dropout dropout;
-    private final Turn turn;
+public record TokenBatch(
+        Packing packing,
+        Source source,
+        boolean returnsHiddenStates,
+        Optional<Teacher> teacher,
+        Dropout dropout,
+        Turn turn) {
+    /** What the copies of a batch share. */
+    record Packing(List<Family> families, int[] plan, int[] sizes, int[] predictors, int[] targets) {}
 
     /**
      * Completions that share a prompt.
@@ -54,64 +60,22 @@ public final class TokenBatch {
         private static final Source NONE = new Source(List.of(), 1, new float[0][]);
     }
 
-    private TokenBatch(List<Family> families, int[] plan, int[] sizes, int[] predictors, int[] targets) {
-        this.families = List.copyOf(families);
-        this.plan = plan;
-        this.sizes = sizes;
-        this.predictors = predictors;
-        this.targets = targets;
-        this.source = Source.NONE;
-        this.returnsHiddenStates = false;
-        this.teacher = Optional.empty();
-        this.dropout = Dropout.NONE;
-        this.turn = Turn.ALONE;
-    }
-
-    private TokenBatch(
-            TokenBatch tokens,
-            Source source,
-            boolean returnsHiddenStates,
-            Optional<Teacher> teacher,
-            Dropout dropout,
-            Turn turn) {
-        this.families = tokens.families;
-        this.plan = tokens.plan;
-        this.sizes = tokens.sizes;
-        this.predictors = tokens.predictors;
-        this.targets = tokens.targets;
-        this.source = source;
-        this.returnsHiddenStates = returnsHiddenStates;
-        this.teacher = teacher;
-        this.dropout = dropout;
-        this.turn = turn;
-    }
-
     /**
      * Returns a copy of this batch that carries the training sequences it was built from, for policies that need more
      * than token ids.
      */
     public TokenBatch with(Source other) {
-        return new TokenBatch(this, other, returnsHiddenStates, teacher, dropout, turn);
+        return new TokenBatch(packing, other, returnsHiddenStates, teacher, dropout, turn);
     }
 
     /** Returns a copy of this batch whose passes apply dropout to the inputs of a text model's adapter. */
     public TokenBatch with(Dropout other) {
-        return new TokenBatch(this, source, returnsHiddenStates, teacher, other, turn);
+        return new TokenBatch(packing, source, returnsHiddenStates, teacher, other, turn);
     }
 
     /** Returns a copy of this batch that adds its gradient in this turn. */
     public TokenBatch with(Turn other) {
-        return new TokenBatch(this, source, returnsHiddenStates, teacher, dropout, other);
-    }
-
-    /** Returns the batch's place among those that run at the same time. */
-    public Turn turn() {
-        return turn;
-    }
-
-    /** Returns the dropout of this batch's passes. */
-    public Dropout dropout() {
-        return dropout;
+        return new TokenBatch(packing, source, returnsHiddenStates, teacher, dropout, other);
     }
 
     /**
@@ -119,29 +83,12 @@ public final class TokenBatch {
      * hidden states to {@link TokenScores#values}, and backpropagates their derivatives.
      */
     public TokenBatch withHiddenStates() {
-        return new TokenBatch(this, source, true, teacher, dropout, turn);
+        return new TokenBatch(packing, source, true, teacher, dropout, turn);
     }
 
     /** Returns a copy of this batch whose scores include {@link TokenScores#teacher}. Only language models take it. */
     public TokenBatch withTeacher(Teacher other) {
-        return new TokenBatch(this, source, returnsHiddenStates, Optional.of(other), dropout, turn);
-    }
-
-    /** Returns the model that the policy is compared with on this batch, if any. */
-    public Optional<Teacher> teacher() {
-        return teacher;
-    }
-
-    /** Returns whether the scores include the hidden states of the scored tokens. */
-    public boolean returnsHiddenStates() {
-        return returnsHiddenStates;
-    }
-
-    /**
-     * Returns the extra inputs for policies that need more than token ids. Outside training, they contain no sequences.
-     */
-    public Source source() {
-        return source;
+        return new TokenBatch(packing, source, returnsHiddenStates, Optional.of(other), dropout, turn);
     }
 
     /** Creates a batch of one or more families; tokens are scored in the order given. */
@@ -149,7 +96,8 @@ public final class TokenBatch {
         if (families.isEmpty()) {
             throw new IllegalArgumentException("Invalid batch: 0 sequences (must be >= 1)");
         }
-        return new Packer(families).batch();
+        return new TokenBatch(
+                new Packer(families).pack(), Source.NONE, false, Optional.empty(), Dropout.NONE, Turn.ALONE);
     }
 
     /**
@@ -183,7 +131,7 @@ public final class TokenBatch {
                 .toArray();
         return tokens().allMatch(id -> isKnown.test((int) id))
                 ? this
-                : of(families.stream()
+                : of(packing.families.stream()
                         .map(family -> new Family(
                                 known.apply(family.prompt()),
                                 family.completions().stream().map(known).toList()))
@@ -192,54 +140,54 @@ public final class TokenBatch {
 
     /** Number of scored tokens N. */
     public int scored() {
-        return targets.length;
+        return packing.targets.length;
     }
 
     /** Returns the prompts with their completions, in batch order. */
     public List<Family> families() {
-        return families;
+        return packing.families;
     }
 
     /** Returns the number of computed tokens in the longest sequence. */
     public int longest() {
-        return 1 + Arrays.stream(plan, computed(), 2 * computed()).max().orElseThrow();
+        return 1 + Arrays.stream(packing.plan, computed(), 2 * computed()).max().orElseThrow();
     }
 
     /** All tokens that the model reads or predicts. */
     public LongStream tokens() {
         return LongStream.concat(
-                Arrays.stream(plan).limit(computed()).mapToLong(token -> token),
-                Arrays.stream(targets).asLongStream());
+                Arrays.stream(packing.plan).limit(computed()).mapToLong(token -> token),
+                Arrays.stream(packing.targets).asLongStream());
     }
 
     /** Number of tokens T that the model computes. */
     public int computed() {
-        return sizes[0];
+        return packing.sizes[0];
     }
 
     /** Returns the id of one of the {@link #computed} tokens. */
     public int id(int token) {
-        return plan[token];
+        return packing.plan[token];
     }
 
     /** Returns the index of the token that each computed token follows, or -1 for the first of a sequence, [T]. */
     public int[] previous() {
-        return PackedTokens.previous(plan, sizes);
+        return PackedTokens.previous(packing.plan, packing.sizes);
     }
 
     /** Returns where the roots and then the branches are among the computed tokens. */
     public List<PackedTokens.Extent> extents() {
-        return PackedTokens.extents(plan, sizes);
+        return PackedTokens.extents(packing.plan, packing.sizes);
     }
 
     /** Returns the packed input; see {@link PackedTokens#plan}. */
     public int[] plan() {
-        return plan;
+        return packing.plan;
     }
 
     /** Returns the packed input's dimensions; see {@link PackedTokens#sizes}. */
     public int[] sizes() {
-        return sizes;
+        return packing.sizes;
     }
 
     /**
@@ -248,8 +196,10 @@ public final class TokenBatch {
      */
     public int[] selection() {
         return Padding.pairs(
-                predictors,
-                Arrays.stream(targets).map(id -> ImageIds.isImage(id) ? 0 : id).toArray());
+                packing.predictors,
+                Arrays.stream(packing.targets)
+                        .map(id -> ImageIds.isImage(id) ? 0 : id)
+                        .toArray());
     }
 
     /**
@@ -257,8 +207,8 @@ public final class TokenBatch {
      * rather than predicted, so the LM head's scores for them are 0, and have no gradient.
      */
     public int[] scoredImageTokens() {
-        return IntStream.range(0, targets.length)
-                .filter(i -> ImageIds.isImage(targets[i]))
+        return IntStream.range(0, packing.targets.length)
+                .filter(i -> ImageIds.isImage(packing.targets[i]))
                 .toArray();
     }
 
@@ -280,7 +230,7 @@ public final class TokenBatch {
             this.targets = new int[scored];
         }
 
-        TokenBatch batch() {
+        Packing pack() {
             int[] starts = families.stream().mapToInt(this::root).toArray();
             for (int family = 0; family < starts.length; family++) {
                 int[] prompt = families.get(family).prompt();
@@ -289,7 +239,7 @@ public final class TokenBatch {
                     score(completion, fork, isWhole(families.get(family)) ? fork + 1 : branch(family, completion));
                 }
             }
-            return new TokenBatch(families, packed.plan(), packed.sizes(), predictors, targets);
+            return new Packing(List.copyOf(families), packed.plan(), packed.sizes(), predictors, targets);
         }
 
         /** Returns whether a prompt has only one completion, in which case both are packed as a single sequence. */
