@@ -1,6 +1,5 @@
 package org.waggle.executor.engine;
 
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -25,7 +24,13 @@ public record TokenScores(
         return Stream.concat(Stream.of(logp, entropy), Stream.of(values)).allMatch(TokenScores::areFinite);
     }
 
-    private static boolean areFinite(float[] values) {
-        return IntStream.range(0, values.length).allMatch(i -> Float.isFinite(values[i]));
+    /** Returns whether all the values are finite. */
+    public static boolean areFinite(float[] values) {
+        for (float value : values) {
+            if (!Float.isFinite(value)) {
+                return false;
+            }
+        }
+        return true;
     }
 }

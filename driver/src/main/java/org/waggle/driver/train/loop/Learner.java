@@ -161,7 +161,7 @@ public final class Learner {
             return new SamplerMismatch(phase.correction(), SamplerMismatch.Trainer.NOTED);
         }
         // At the first update, any gap comes from the sampler's arithmetic or from its staleness.
-        return update == 0 ? new SamplerMismatch(phase.correction()) : null;
+        return update == 0 ? new SamplerMismatch(phase.correction(), SamplerMismatch.Trainer.CURRENT) : null;
     }
 
     /** Returns each node's global gradient norm. Throws on a non-finite gradient, naming the parameter. */

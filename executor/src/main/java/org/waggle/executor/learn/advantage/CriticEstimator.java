@@ -9,6 +9,11 @@ public interface CriticEstimator extends AdvantageEstimator {
     /** Returns the value estimates, on the scale of {@link #returns}, [completions][tokens]. */
     float[][] values(ScoredGroup group);
 
+    @Override
+    default boolean usesCritic() {
+        return true;
+    }
+
     /** Returns whether {@link #fittedTo} centres the returns, so that a new value head needs no initial bias. */
     default boolean normalizedReturns() {
         return false;

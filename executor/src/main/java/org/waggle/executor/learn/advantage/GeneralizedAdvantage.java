@@ -82,11 +82,6 @@ public record GeneralizedAdvantage(
     }
 
     @Override
-    public boolean usesCritic() {
-        return true;
-    }
-
-    @Override
     public float[][] values(ScoredGroup group) {
         return CriticValues.of(group);
     }
@@ -181,11 +176,6 @@ public record GeneralizedAdvantage(
         @Override
         public float[][] values(ScoredGroup group) {
             return CriticEstimator.valuesOf(of, group);
-        }
-
-        @Override
-        public boolean usesCritic() {
-            return true;
         }
 
         @Override

@@ -32,11 +32,6 @@ record NormalizedGae(GeneralizedAdvantage gae, ValueScale scale) implements Crit
         return normalized;
     }
 
-    @Override
-    public boolean usesCritic() {
-        return true;
-    }
-
     /** Returns the critic's regression targets: its recorded outputs plus the normalized advantages. */
     @Override
     public float[][] returns(ScoredGroup group) {

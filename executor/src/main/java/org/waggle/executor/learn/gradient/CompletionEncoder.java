@@ -8,6 +8,7 @@ import org.waggle.common.data.Attachment;
 import org.waggle.common.data.Preference;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.TrainingSequence;
+import org.waggle.common.failure.RunException;
 import org.waggle.executor.prompt.Prompts;
 import org.waggle.executor.prompt.image.SequenceImages;
 import org.waggle.executor.text.tokenizer.LengthLimit;
@@ -26,6 +27,27 @@ public record CompletionEncoder(Prompts prompts) {
     public TrainingSequence completion(Problem problem, String text) {
         return withImages(problem, List.of(sequence(prompts.reply(problem, text))))
                 .get(0);
+    }
+
+    /** Like {@link #completion(Problem, String)}, for a completion that must fit in a context length. */
+    TrainingSequence completion(Problem problem, String text, int maxPositions) {
+        TrainingSequence reply = completion(problem, text);
+        if (reply.totalLength() > maxPositions) {
+            throw RunException.input(
+                    "Invalid completion: %d tokens of problem %s (must fit in the context length %d)",
+                    reply.totalLength(), problem.id(), maxPositions);
+        }
+        return reply;
+    }
+
+    /** Rejects a sequence that has no prompt or exceeds a context length; {@code kind} names it in the message. */
+    static void requireFit(String kind, TrainingSequence sequence, Problem problem, int maxPositions) {
+        int prompt = sequence.promptTokens().length;
+        if (prompt == 0 || sequence.totalLength() > maxPositions) {
+            throw RunException.input(
+                    "Invalid %s: %d + %d tokens of problem %s (must fit in the context length %d)",
+                    kind, prompt, sequence.tokens().length, problem.id(), maxPositions);
+        }
     }
 
     /** Returns a sequence that trains on the completion and the earlier assistant turns, and masks the other turns. */

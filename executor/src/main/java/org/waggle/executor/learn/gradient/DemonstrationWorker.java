@@ -6,7 +6,6 @@ import org.waggle.common.data.GroupId;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.TrainingItem;
 import org.waggle.common.data.TrainingSequence;
-import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Task;
 import org.waggle.executor.call.guard.Guarded;
 import org.waggle.executor.engine.TextShape;
@@ -18,17 +17,8 @@ public record DemonstrationWorker(Guarded<Task> task, Seed runSeed, TextShape sh
     public TrainingItem item(Prompts prompts, GroupId id, long index) {
         Demonstration shown = Demonstration.of(task, prompts, runSeed, index);
         List<TrainingSequence> sequences = new CompletionEncoder(prompts).demonstration(shown.problem(), shown.text());
-        sequences.forEach(sequence -> check(sequence, shown));
+        sequences.forEach(sequence ->
+                CompletionEncoder.requireFit("SFT example", sequence, shown.problem(), shape.maxPositions()));
         return new TrainingItem(id, IntStream.range(0, sequences.size()).toArray(), sequences, 1, 1);
-    }
-
-    private void check(TrainingSequence sequence, Demonstration shown) {
-        int maxPositions = shape.maxPositions();
-        int prompt = sequence.promptTokens().length;
-        if (prompt == 0 || sequence.totalLength() > maxPositions) {
-            throw RunException.input(
-                    "Invalid SFT example: %d + %d tokens of problem %s (must fit in the context length %d)",
-                    prompt, sequence.tokens().length, shown.problem().id(), maxPositions);
-        }
     }
 }

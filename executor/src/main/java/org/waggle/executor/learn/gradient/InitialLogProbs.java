@@ -1,10 +1,11 @@
 package org.waggle.executor.learn.gradient;
 
 import java.util.List;
+import java.util.stream.IntStream;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
-import org.waggle.common.data.TrainingItem;
 import org.waggle.common.data.TrainingSequence;
+import org.waggle.executor.engine.TokenScores;
 import org.waggle.executor.model.policy.OpenPolicy;
 
 /**
@@ -34,19 +35,9 @@ public record InitialLogProbs(OpenPolicy initial, int microBatchTokens) {
     }
 
     private double[] logp(List<TrainingSequence> sequences, double temperature) {
-        double[] sums = new double[sequences.size()];
-        MicroBatches.forEach(microBatchTokens, initial.policy(), sequences, micro -> {
-            float[] logp =
-                    new MicroBatch(micro, 0).scoredBy(initial, temperature).logp();
-            int from = 0;
-            for (TrainingItem item : micro) {
-                boolean[] trained = item.sequences().get(0).trained();
-                for (int token = 0; token < trained.length; token++) {
-                    sums[item.samples()[0]] += trained[token] ? logp[from + token] : 0;
-                }
-                from += trained.length;
-            }
-        });
-        return sums;
+        TokenScores[] scores = new TrainerScores(microBatchTokens).score(initial, sequences, temperature);
+        return IntStream.range(0, scores.length)
+                .mapToDouble(index -> MicroBatch.trainedSum(scores[index].logp(), 0, sequences.get(index)))
+                .toArray();
     }
 }

@@ -38,7 +38,8 @@ public record ItemWorker(List<Guarded<AdvantageEstimator>> estimators, Behaviour
     public float[][] advantages(ScoredGroup group) {
         int[] indices = group.places();
         float[][] advantages = new float[group.group().size()][0];
-        if (indices.length == advantages.length || indices.length >= smallestGroup(group)) {
+        if (indices.length == advantages.length
+                || indices.length >= estimator(group).component().smallestGroup()) {
             float[][] estimated = estimated(group.at(indices));
             for (int i = 0; i < indices.length; i++) {
                 advantages[indices[i]] = estimated[i];
@@ -47,13 +48,12 @@ public record ItemWorker(List<Guarded<AdvantageEstimator>> estimators, Behaviour
         return advantages;
     }
 
-    private int smallestGroup(ScoredGroup group) {
-        return estimators.get(group.group().id().node()).component().smallestGroup();
+    private Guarded<AdvantageEstimator> estimator(ScoredGroup group) {
+        return estimators.get(group.group().id().node());
     }
 
     private float[][] estimated(ScoredGroup group) {
-        Guarded<AdvantageEstimator> estimator =
-                estimators.get(group.group().id().node());
+        Guarded<AdvantageEstimator> estimator = estimator(group);
         return estimator.call(
                 "group " + group.group().id(), it -> checked(estimator, group.group(), it.estimate(group)));
     }
@@ -91,8 +91,7 @@ public record ItemWorker(List<Guarded<AdvantageEstimator>> estimators, Behaviour
 
     /** Returns the group with its estimator's loss mask applied. */
     public ScoredGroup counted(ScoredGroup group) {
-        Guarded<AdvantageEstimator> estimator =
-                estimators.get(group.group().id().node());
+        Guarded<AdvantageEstimator> estimator = estimator(group);
         int[] indices = group.places();
         if (!estimator.component().choosesTokens()) {
             return group;
@@ -160,8 +159,7 @@ public record ItemWorker(List<Guarded<AdvantageEstimator>> estimators, Behaviour
 
     /** Returns a completion's value targets, if the estimator uses a critic. */
     private ValueTargets targets(ScoredGroup group, int index) {
-        Guarded<AdvantageEstimator> estimator =
-                estimators.get(group.group().id().node());
+        Guarded<AdvantageEstimator> estimator = estimator(group);
         if (!estimator.component().usesCritic()) {
             return ValueTargets.NONE;
         }

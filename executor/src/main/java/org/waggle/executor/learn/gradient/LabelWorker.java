@@ -27,24 +27,23 @@ public record LabelWorker(Guarded<Task> task, Seed runSeed, int maxPositions, Re
         implements ItemMaker {
     @Override
     public TrainingItem item(Prompts prompts, GroupId id, long index) {
-        Labelled labelled = task.callWithoutTimeout("training problem " + index, it -> {
-            Problem problem = it.problem(runSeed, Split.TRAIN, index);
-            return new Labelled(
-                    problem,
-                    it.labelledReply(problem, runSeed.at("labelled completion").at(index)));
-        });
+        Labelled labelled = Labelled.of(task, runSeed, index);
         List<String> given = labelled.steps();
         String text = given.isEmpty() ? labelled.reply().text() : String.join(steps.separator(), given);
-        TrainingSequence reply = new CompletionEncoder(prompts).completion(labelled.problem(), text);
-        if (reply.totalLength() > maxPositions) {
-            throw RunException.input(
-                    "Invalid completion: %d tokens of problem %s (must fit in the context length %d)",
-                    reply.totalLength(), labelled.problem().id(), maxPositions);
-        }
+        TrainingSequence reply = new CompletionEncoder(prompts).completion(labelled.problem(), text, maxPositions);
         return new TrainingItem(id, new int[] {0}, List.of(marked(prompts, reply, labelled)), 1, 1);
     }
 
-    private record Labelled(Problem problem, LabelledReply reply) {
+    /** A training problem with its labelled completion. */
+    record Labelled(Problem problem, LabelledReply reply) {
+        static Labelled of(Guarded<Task> task, Seed runSeed, long index) {
+            Seed seed = runSeed.at("labelled completion").at(index);
+            return task.callWithoutTimeout("training problem " + index, it -> {
+                Problem problem = it.problem(runSeed, Split.TRAIN, index);
+                return new Labelled(problem, it.labelledReply(problem, seed));
+            });
+        }
+
         /**
          * Returns the reasoning steps that the dataset row lists; empty if the completion is split at the step
          * separator instead.

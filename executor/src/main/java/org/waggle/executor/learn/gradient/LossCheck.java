@@ -6,6 +6,7 @@ import org.waggle.common.spi.ItemLoss;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.TokenArrays;
 import org.waggle.executor.call.guard.Guarded;
+import org.waggle.executor.engine.TokenScores;
 
 /**
  * Validates the loss and derivatives that an objective returns.
@@ -27,14 +28,15 @@ record LossCheck(Guarded<Objective> objective, String about) {
         boolean sound = sequences.stream().allMatch(LossCheck::isFinite);
         objective.check(!sound || Double.isFinite(loss.loss()), loss.loss(), "must be finite", about);
         for (int i = 0; i < count; i++) {
-            derivatives(loss.derivatives().get(i).logp(), sequences.get(i).length(), sound);
-            derivatives(loss.derivatives().get(i).entropy(), sequences.get(i).length(), sound);
-            if (loss.derivatives().get(i).divergence().length > 0) {
-                derivatives(
-                        loss.derivatives().get(i).divergence(), sequences.get(i).length(), sound);
+            ItemLoss.Derivatives own = loss.derivatives().get(i);
+            int tokens = sequences.get(i).length();
+            derivatives(own.logp(), tokens, sound);
+            derivatives(own.entropy(), tokens, sound);
+            if (own.divergence().length > 0) {
+                derivatives(own.divergence(), tokens, sound);
             }
-            for (float[] ofValue : loss.derivatives().get(i).values()) {
-                derivatives(ofValue, sequences.get(i).length() + 1, sound);
+            for (float[] ofValue : own.values()) {
+                derivatives(ofValue, tokens + 1, sound);
             }
         }
         return loss;
@@ -52,20 +54,8 @@ record LossCheck(Guarded<Objective> objective, String about) {
     }
 
     private static boolean isFinite(TokenArrays sequence) {
-        return isFinite(sequence.logp())
-                && isFinite(sequence.oldLogp())
-                && isFinite(sequence.refLogp())
-                && isFinite(sequence.entropy())
-                && isFinite(sequence.divergence())
-                && Stream.of(sequence.values()).allMatch(LossCheck::isFinite);
-    }
-
-    private static boolean isFinite(float[] values) {
-        for (float value : values) {
-            if (!Float.isFinite(value)) {
-                return false;
-            }
-        }
-        return true;
+        Stream<float[]> rows = Stream.of(
+                sequence.logp(), sequence.oldLogp(), sequence.refLogp(), sequence.entropy(), sequence.divergence());
+        return Stream.concat(rows, Stream.of(sequence.values())).allMatch(TokenScores::areFinite);
     }
 }

@@ -9,7 +9,6 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
 import org.waggle.common.data.TrainingItem;
 import org.waggle.common.data.TrainingSequence;
-import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Task;
 import org.waggle.executor.call.guard.Guarded;
 import org.waggle.executor.prompt.Prompts;
@@ -31,18 +30,9 @@ public record PreferenceWorker(Guarded<Task> task, Seed runSeed, int maxPosition
         Problem problem = compared.problem();
         Preference preference = compared.preference();
         List<TrainingSequence> pair = new CompletionEncoder(prompts).pair(problem, preference);
-        pair.forEach(sequence -> check(sequence, problem));
+        pair.forEach(sequence -> CompletionEncoder.requireFit("preference pair", sequence, problem, maxPositions));
         return new TrainingItem(id, new int[] {0, 1}, pair, 1, preference.probability(), preference.margin());
     }
 
     private record Compared(Problem problem, Preference preference) {}
-
-    private void check(TrainingSequence sequence, Problem problem) {
-        int prompt = sequence.promptTokens().length;
-        if (prompt == 0 || sequence.totalLength() > maxPositions) {
-            throw RunException.input(
-                    "Invalid preference pair: %d + %d tokens of problem %s (must fit in the context length %d)",
-                    prompt, sequence.tokens().length, problem.id(), maxPositions);
-        }
-    }
 }

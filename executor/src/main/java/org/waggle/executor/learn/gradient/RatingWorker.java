@@ -33,12 +33,7 @@ public record RatingWorker(Guarded<Task> task, Seed runSeed, int maxPositions, L
                     problem,
                     it.demonstration(problem, runSeed.at("demonstration").at(index)));
         });
-        TrainingSequence reply = new CompletionEncoder(prompts).completion(rated.problem(), rated.text());
-        if (reply.totalLength() > maxPositions) {
-            throw RunException.input(
-                    "Invalid completion: %d tokens of problem %s (must fit in the context length %d)",
-                    reply.totalLength(), rated.problem().id(), maxPositions);
-        }
+        TrainingSequence reply = new CompletionEncoder(prompts).completion(rated.problem(), rated.text(), maxPositions);
         boolean[] last = new boolean[reply.tokens().length];
         last[last.length - 1] = true;
         Map<String, Attachment> ratings =

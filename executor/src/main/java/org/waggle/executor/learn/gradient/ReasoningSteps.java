@@ -37,17 +37,13 @@ public record ReasoningSteps(String separator) implements Serializable {
         return prefixes;
     }
 
-    /**
-     * Returns the number of tokens up to the end of each step, [steps]. The last step ends with the completion.
-     *
-     * @param end number of leading tokens that belong to the completion
-     */
-    public int[] ends(Tokenizer tokenizer, int[] tokens, int end) {
-        List<String> prefixes = prefixes(tokenizer.decode(Arrays.copyOf(tokens, end)));
+    /** Returns the number of tokens up to the end of each step, [steps]. The last step ends with the completion. */
+    public int[] ends(Tokenizer tokenizer, int[] tokens) {
+        List<String> prefixes = prefixes(tokenizer.decode(tokens));
         int[] ends = new int[prefixes.size()];
-        ends[ends.length - 1] = end;
+        ends[ends.length - 1] = tokens.length;
         for (int step = 0; step < ends.length - 1; step++) {
-            ends[step] = tokens(tokenizer, tokens, end, prefixes.get(step).length());
+            ends[step] = tokens(tokenizer, tokens, prefixes.get(step).length());
         }
         return ends;
     }
@@ -57,7 +53,7 @@ public record ReasoningSteps(String separator) implements Serializable {
      * adds before the completion, such as Qwen3's empty reasoning block, do not count as steps.
      */
     public int[] ends(Tokenizer tokenizer, int[] tokens, String completion) {
-        int[] ends = ends(tokenizer, tokens, tokens.length);
+        int[] ends = ends(tokenizer, tokens);
         return Arrays.copyOfRange(ends, Math.max(0, ends.length - count(completion)), ends.length);
     }
 
@@ -80,7 +76,7 @@ public record ReasoningSteps(String separator) implements Serializable {
                 throw RunException.input(
                         "Cannot label step %d of a completion: it is blank, or the chat template alters it", step + 1);
             }
-            ends[step] = tokens(tokenizer, tokens, tokens.length, begin + normalized.length());
+            ends[step] = tokens(tokenizer, tokens, begin + normalized.length());
         }
         ends[ends.length - 1] = tokens.length;
         return ends;
@@ -94,9 +90,9 @@ public record ReasoningSteps(String separator) implements Serializable {
      * Returns the smallest number of leading tokens whose decoded text has at least {@code characters} characters. The
      * last of these tokens may extend past a reasoning step into the separator.
      */
-    private static int tokens(Tokenizer tokenizer, int[] tokens, int end, int characters) {
+    private static int tokens(Tokenizer tokenizer, int[] tokens, int characters) {
         int low = 1;
-        int high = end;
+        int high = tokens.length;
         while (low < high) {
             int middle = (low + high) / 2;
             if (tokenizer.decode(Arrays.copyOf(tokens, middle)).length() >= characters) {

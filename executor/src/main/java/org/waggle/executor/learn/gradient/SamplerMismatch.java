@@ -20,11 +20,6 @@ public record SamplerMismatch(CorrectionRecipe correction, Trainer trainer) impl
         NOTED
     }
 
-    /** Creates the mismatch of a step's first update. */
-    public SamplerMismatch(CorrectionRecipe correction) {
-        this(correction, Trainer.CURRENT);
-    }
-
     /**
      * Returns a sequence's advantages multiplied by the correction weights.
      *

@@ -6,14 +6,13 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.waggle.common.data.GroupId;
 import org.waggle.common.data.LabelledReply;
-import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
-import org.waggle.common.data.Split;
 import org.waggle.common.data.TrainingItem;
 import org.waggle.common.data.TrainingSequence;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Task;
 import org.waggle.executor.call.guard.Guarded;
+import org.waggle.executor.learn.gradient.LabelWorker.Labelled;
 import org.waggle.executor.learn.objective.UnpairedObjective;
 import org.waggle.executor.prompt.Prompts;
 
@@ -27,12 +26,7 @@ public record UnpairedWorker(Guarded<Task> task, Seed runSeed, int maxTokens, Un
         implements ItemMaker {
     @Override
     public TrainingItem item(Prompts prompts, GroupId id, long index) {
-        Labelled labelled = task.callWithoutTimeout("training problem " + index, it -> {
-            Problem problem = it.problem(runSeed, Split.TRAIN, index);
-            return new Labelled(
-                    problem,
-                    it.labelledReply(problem, runSeed.at("labelled completion").at(index)));
-        });
+        Labelled labelled = Labelled.of(task, runSeed, index);
         TrainingSequence own = new CompletionEncoder(prompts)
                 .unpaired(labelled.problem(), labelled.reply().text());
         if (own.promptTokens().length == 0 || own.totalLength() > maxTokens) {
@@ -50,8 +44,6 @@ public record UnpairedWorker(Guarded<Task> task, Seed runSeed, int maxTokens, Un
                 .with(own.attachments());
         return new TrainingItem(id, new int[] {0}, List.of(sequence), 1, 1);
     }
-
-    private record Labelled(Problem problem, LabelledReply reply) {}
 
     /**
      * Returns how desirable a completion is, from 0 to 1.

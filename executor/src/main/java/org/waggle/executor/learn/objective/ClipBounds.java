@@ -55,4 +55,15 @@ record ClipBounds(double low, double high) {
     boolean holdsAbove(double ratio, double advantage) {
         return advantage > 0 && ratio > 1 + high;
     }
+
+    /** Returns the metrics of a ratio, with the fractions of tokens at which it is clipped at either bound. */
+    TokenMetrics metrics(KlPenalty penalty, TokenMetrics.TokenMetric ratio) {
+        return TokenMetrics.ofRatio(penalty)
+                .withShare(
+                        "clip_ratio/low_mean",
+                        (sequence, token) -> holdsBelow(ratio.of(sequence, token), sequence.advantage()[token]))
+                .withShare(
+                        "clip_ratio/high_mean",
+                        (sequence, token) -> holdsAbove(ratio.of(sequence, token), sequence.advantage()[token]));
+    }
 }

@@ -51,16 +51,7 @@ public record ClippedRatio(
 
     @Override
     public TokenMetrics metrics() {
-        ClipBounds bounds = bounds();
-        return TokenMetrics.ofRatio(penalty())
-                .withShare(
-                        "clip_ratio/low_mean",
-                        (sequence, token) ->
-                                bounds.holdsBelow(ImportanceRatio.of(sequence, token), sequence.advantage()[token]))
-                .withShare(
-                        "clip_ratio/high_mean",
-                        (sequence, token) ->
-                                bounds.holdsAbove(ImportanceRatio.of(sequence, token), sequence.advantage()[token]));
+        return bounds().metrics(penalty(), ImportanceRatio::of);
     }
 
     private ClipBounds bounds() {

@@ -51,14 +51,7 @@ public record TwoSidedClip(
 
     @Override
     public TokenMetrics metrics() {
-        ClipBounds bounds = bounds();
-        return TokenMetrics.ofRatio(penalty())
-                .withShare(
-                        "clip_ratio/low_mean",
-                        (sequence, token) -> bounds.holdsBelow(capped(sequence, token), sequence.advantage()[token]))
-                .withShare(
-                        "clip_ratio/high_mean",
-                        (sequence, token) -> bounds.holdsAbove(capped(sequence, token), sequence.advantage()[token]));
+        return bounds().metrics(penalty(), this::capped);
     }
 
     private double capped(TokenArrays sequence, int token) {

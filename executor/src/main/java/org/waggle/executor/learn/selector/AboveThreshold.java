@@ -1,5 +1,6 @@
 package org.waggle.executor.learn.selector;
 
+import java.util.Arrays;
 import java.util.List;
 import org.waggle.common.data.Auto;
 import org.waggle.common.data.Choice;
@@ -28,12 +29,7 @@ public record AboveThreshold(
 
     @Override
     public List<Pick> select(GroupSummary group) {
-        double origin = relative
-                ? group.samples().stream()
-                        .mapToDouble(sample -> sample.reward())
-                        .average()
-                        .orElse(0)
-                : 0;
+        double origin = relative ? Arrays.stream(group.rewards()).average().orElse(0) : 0;
         return group.samples().stream()
                 .filter(sample -> sample.reward() > origin + threshold)
                 .map(sample -> Pick.of(group.id(), sample.sample()))

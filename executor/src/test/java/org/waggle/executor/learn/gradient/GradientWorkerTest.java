@@ -145,7 +145,7 @@ class GradientWorkerTest {
                 1,
                 1024,
                 GradientWorker.Ratios.RECORDED,
-                new SamplerMismatch(new CorrectionRecipe.Truncated(2)));
+                new SamplerMismatch(new CorrectionRecipe.Truncated(2), SamplerMismatch.Trainer.CURRENT));
         try (Counting gradient = new Counting(POLICY.accumulator())) {
             WeightedSums metrics = worker.run(items, gradient, POLICY);
             return new Outcome(gradient.tokens, TestPolicies.floats(gradient.slice(0, gradient.size())), metrics);

@@ -17,7 +17,7 @@ class LabelledStepsTest {
         CharacterTokenizer characters = new CharacterTokenizer("0123456789+=;\n");
         try (Tokenizer tokenizer = Tokenizer.of(characters.rules(), characters.config(99))) {
             int[] tokens = tokenizer.encodeSequence(text);
-            return new ReasoningSteps(separator).ends(tokenizer, tokens, tokens.length);
+            return new ReasoningSteps(separator).ends(tokenizer, tokens);
         }
     }
 

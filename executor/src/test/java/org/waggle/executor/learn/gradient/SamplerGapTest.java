@@ -53,7 +53,7 @@ class SamplerGapTest {
     }
 
     private float[] corrected(CorrectionRecipe correction) {
-        return new SamplerMismatch(correction).corrected(SAMPLED, TRAINER, report);
+        return new SamplerMismatch(correction, SamplerMismatch.Trainer.CURRENT).corrected(SAMPLED, TRAINER, report);
     }
 
     private static float log(double probability) {
