@@ -13,6 +13,7 @@ import org.waggle.explore.environment.Simulator;
 import org.waggle.explore.environment.Simulator.Spaces;
 import org.waggle.explore.network.MiniBatches;
 import org.waggle.explore.network.Trainable;
+import org.waggle.research.reward.HeadPosterior;
 
 /** A running {@link Barfi}. A step samples episodes, updates the reward once, and then the policy. */
 final class Bilevel implements Job.Session {
@@ -107,7 +108,7 @@ final class Bilevel implements Job.Session {
         double[] penalty = aligned.penaltyGradient(settings.rewardPenalty(), settings.discountPenalty());
         return state.reward()
                 .ascend(
-                        ImplicitGradient.plus(inner.mixedDerivative(theta, direction), -1, penalty),
+                        HeadPosterior.plus(inner.mixedDerivative(theta, direction), -1, penalty),
                         settings.rewardLearningRate());
     }
 

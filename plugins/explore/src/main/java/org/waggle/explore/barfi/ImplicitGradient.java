@@ -1,5 +1,7 @@
 package org.waggle.explore.barfi;
 
+import static org.waggle.research.reward.HeadPosterior.plus;
+
 import java.util.Arrays;
 import java.util.function.UnaryOperator;
 
@@ -52,13 +54,6 @@ record ImplicitGradient(UnaryOperator<double[]> innerGradient, double[] theta) {
         double[] difference = plus(
                 innerGradient.apply(plus(theta, step, vector)), -1, innerGradient.apply(plus(theta, -step, vector)));
         return plus(new double[vector.length], 1 / (2 * step), difference);
-    }
-
-    /** Returns {@code base + factor × vector}. */
-    static double[] plus(double[] base, double factor, double[] vector) {
-        double[] sum = new double[base.length];
-        Arrays.setAll(sum, i -> base[i] + factor * vector[i]);
-        return sum;
     }
 
     private static double norm(double[] vector) {

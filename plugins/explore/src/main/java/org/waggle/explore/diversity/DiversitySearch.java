@@ -25,7 +25,11 @@ import org.waggle.explore.network.Trainable;
  */
 final class DiversitySearch implements Job.Session {
     /** The settings that distinguish the four search algorithms. */
-    record Variant(Survival survival, Optional<AutoencoderSettings> autoencoder, Optional<EmitterSettings> emitters) {}
+    record Variant(Survival survival, Optional<AutoencoderSettings> autoencoder, Optional<EmitterSettings> emitters) {
+        DiversitySearch open(Simulator environment, EvolutionSettings evolution, Job.Start start) {
+            return new DiversitySearch(environment, evolution, this, start);
+        }
+    }
 
     /**
      * A row of the run's table.

@@ -23,10 +23,7 @@ public record NoveltySearch(
 
     @Override
     public Session open(Start start) {
-        return new DiversitySearch(
-                environment,
-                evolution,
-                new DiversitySearch.Variant(Survival.NOVELTY, Optional.empty(), Optional.empty()),
-                start);
+        return new DiversitySearch.Variant(Survival.NOVELTY, Optional.empty(), Optional.empty())
+                .open(environment, evolution, start);
     }
 }

@@ -27,10 +27,7 @@ public record Serene(
 
     @Override
     public Session open(Start start) {
-        return new DiversitySearch(
-                environment,
-                evolution,
-                new DiversitySearch.Variant(Survival.NOVELTY, Optional.empty(), Optional.of(emitters)),
-                start);
+        return new DiversitySearch.Variant(Survival.NOVELTY, Optional.empty(), Optional.of(emitters))
+                .open(environment, evolution, start);
     }
 }

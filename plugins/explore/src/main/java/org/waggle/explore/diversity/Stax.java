@@ -26,10 +26,7 @@ public record Stax(
 
     @Override
     public Session open(Start start) {
-        return new DiversitySearch(
-                environment,
-                evolution,
-                new DiversitySearch.Variant(Survival.PARETO, Optional.of(autoencoder), Optional.of(emitters)),
-                start);
+        return new DiversitySearch.Variant(Survival.PARETO, Optional.of(autoencoder), Optional.of(emitters))
+                .open(environment, evolution, start);
     }
 }

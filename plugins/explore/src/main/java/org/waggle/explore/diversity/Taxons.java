@@ -27,10 +27,7 @@ public record Taxons(
 
     @Override
     public Session open(Start start) {
-        return new DiversitySearch(
-                environment,
-                evolution,
-                new DiversitySearch.Variant(Survival.NOVELTY_OR_SURPRISE, Optional.of(autoencoder), Optional.empty()),
-                start);
+        return new DiversitySearch.Variant(Survival.NOVELTY_OR_SURPRISE, Optional.of(autoencoder), Optional.empty())
+                .open(environment, evolution, start);
     }
 }

@@ -41,17 +41,12 @@ public record GridWorld(
 
     @Override
     public Simulation reset(Seed seed) {
-        return new Walk(heuristic);
+        return new Walk();
     }
 
-    private static final class Walk implements Simulation {
-        private final Heuristic heuristic;
+    private final class Walk implements Simulation {
         private int x;
         private int y;
-
-        Walk(Heuristic heuristic) {
-            this.heuristic = heuristic;
-        }
 
         private int cell() {
             return y * SIDE + x;

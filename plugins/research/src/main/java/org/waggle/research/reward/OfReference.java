@@ -32,7 +32,6 @@ public record OfReference(
         String column)
         implements Reward {
     private static final String ANSWER = "answer";
-    private static final float[] NO_TOKENS = {};
 
     @Override
     public Set<String> neededColumns(Set<String> columns) {
@@ -71,12 +70,6 @@ public record OfReference(
                     "Missing value: %s of problem %s (the reference completion)", column, problem.id());
         }
         return new Completion(
-                0,
-                new int[0],
-                text,
-                TokenTrace.sampled(NO_TOKENS, NO_TOKENS, NO_TOKENS),
-                StopReason.END_OF_SEQUENCE,
-                Origin.PROMPT,
-                Map.of());
+                0, new int[0], text, TokenTrace.untrained(0), StopReason.END_OF_SEQUENCE, Origin.PROMPT, Map.of());
     }
 }

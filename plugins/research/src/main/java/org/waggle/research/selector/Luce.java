@@ -1,11 +1,11 @@
 package org.waggle.research.selector;
 
+import java.util.Arrays;
 import java.util.List;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.GroupSummary;
 import org.waggle.common.data.Pick;
-import org.waggle.common.data.SampleSummary;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Selector;
@@ -39,12 +39,9 @@ public record Luce(
     }
 
     private int drawn(GroupSummary group, Seed seed) {
-        double best = group.samples().stream()
-                .mapToDouble(SampleSummary::reward)
-                .max()
-                .orElseThrow();
-        double[] weights = group.samples().stream()
-                .mapToDouble(sample -> Math.exp((sample.reward() - best) / temperature))
+        double best = Arrays.stream(group.rewards()).max().orElseThrow();
+        double[] weights = Arrays.stream(group.rewards())
+                .map(reward -> Math.exp((reward - best) / temperature))
                 .toArray();
         return group.samples().get(seed.among(weights)).sample();
     }
