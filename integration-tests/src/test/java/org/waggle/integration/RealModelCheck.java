@@ -102,7 +102,8 @@ class RealModelCheck {
                 return new TokenDerivatives(logp, new float[tokens]);
             });
             assertThat(loss[0]).isCloseTo(golden.at("/sft/loss").doubleValue(), within(1e-4));
-            for (ParameterLayout.Parameter parameter : policy.policy().layout().parameters()) {
+            for (ParameterLayout.Parameter parameter :
+                    policy.policy().shape().layout().parameters()) {
                 double expected =
                         golden.at("/sft/grad_norms").get(parameter.name()).doubleValue();
                 assertThat(norm(gradient.slice(parameter.offset(), parameter.offset() + parameter.size())))

@@ -49,7 +49,9 @@ public interface GradientAccumulator extends AutoCloseable {
     long size();
 
     /** Returns the range [from, to) of the sum, without a copy on the CPU. Read-only, and valid until closed. */
-    FloatBuffer slice(long from, long to);
+    default FloatBuffer slice(long from, long to) {
+        return onDevice(from, to).offHeap();
+    }
 
     /**
      * Returns the range [from, to) of the sum on the device that computed it; a range that spans GPUs is copied to the

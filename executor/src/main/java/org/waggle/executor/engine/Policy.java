@@ -15,9 +15,6 @@ public interface Policy extends AutoCloseable {
     /** Returns the description that this policy was opened from. */
     ModelShape shape();
 
-    /** Returns the names, shapes and offsets of the parameters in the flat weight vector. */
-    ParameterLayout layout();
-
     /**
      * Opens this policy's base with a LoRA adapter, which is trained instead of the weights. Either policy can be
      * closed first.

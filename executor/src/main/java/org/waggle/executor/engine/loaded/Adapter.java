@@ -25,6 +25,7 @@ import org.waggle.executor.engine.SavedModules;
 import org.waggle.executor.engine.runtime.Tensors;
 import org.waggle.executor.engine.runtime.TorchArguments;
 import org.waggle.executor.engine.runtime.TorchRuntime;
+import org.waggle.executor.engine.runtime.TorchScript;
 
 /** A LoRA adapter in native memory. Its values are float32, whatever the model computes in. */
 public final class Adapter {
@@ -81,11 +82,7 @@ public final class Adapter {
                 Tensors.longs(manager, joins, joins.length / 3, 3),
                 Tensors.doubles(manager, scale),
                 like);
-        Iterator<PtNDArray> joined = TorchRuntime.instance()
-                .script()
-                .besideBackwardPasses()
-                .withoutGradients(threads, "factors", arguments, manager)
-                .iterator();
+        Iterator<PtNDArray> joined = derived("factors", arguments);
         Map<String, PtNDArray> factors = new LinkedHashMap<>();
         IntStream.range(0, joins.length / 3)
                 .map(target -> (int) joins[3 * target])
@@ -96,6 +93,11 @@ public final class Adapter {
                     factors.put(name + ".b", joined.next());
                 });
         return factors;
+    }
+
+    private Iterator<PtNDArray> derived(String method, NDList arguments) {
+        TorchScript script = TorchRuntime.instance().script().besideBackwardPasses();
+        return script.withoutGradients(threads, method, arguments, manager).iterator();
     }
 
     /** Returns whether the LM head and the embeddings differ, although the base ties them. */
@@ -121,11 +123,7 @@ public final class Adapter {
                     Tensors.longs(manager, table, copied.size(), 3),
                     Tensors.doubles(manager, Tensors.dtypeCode(precision)),
                     like);
-            Iterator<PtNDArray> views = TorchRuntime.instance()
-                    .script()
-                    .besideBackwardPasses()
-                    .withoutGradients(threads, "rounded_views", arguments, manager)
-                    .iterator();
+            Iterator<PtNDArray> views = derived("rounded_views", arguments);
             copied.forEach(whole -> copies.put(whole.base(), views.next()));
         }
         return copies;

@@ -135,11 +135,6 @@ final class TorchGradient implements GradientAccumulator {
     }
 
     @Override
-    public FloatBuffer slice(long from, long to) {
-        return sum.slice(from, to);
-    }
-
-    @Override
     public DeviceValues onDevice(long from, long to) {
         return sum.onDevice(from, to);
     }

@@ -20,7 +20,6 @@ import org.waggle.executor.engine.EncoderTokens;
 import org.waggle.executor.engine.GradientAccumulator;
 import org.waggle.executor.engine.ImageIds;
 import org.waggle.executor.engine.PackedTokens;
-import org.waggle.executor.engine.ParameterLayout;
 import org.waggle.executor.engine.Policy;
 import org.waggle.executor.engine.SequenceCost;
 import org.waggle.executor.engine.Teacher;
@@ -40,7 +39,6 @@ import org.waggle.executor.engine.runtime.TorchScript;
 public abstract class TorchPolicy implements Policy {
     private final ComputeSettings settings;
     private final PolicyParts loaded;
-    private final ParameterLayout layout;
     private final List<LoadedPart> parts;
     private final LoadedPart last;
     private final Optional<ImageTable> images;
@@ -49,7 +47,6 @@ public abstract class TorchPolicy implements Policy {
     protected TorchPolicy(PolicyParts loaded) {
         Network network = loaded.shape().network();
         this.loaded = loaded;
-        this.layout = loaded.shape().layout();
         this.settings = loaded.settings();
         this.parts = loaded.tensors().stream()
                 .map(tensors -> LoadedPart.of(tensors, settings.gpus()))
@@ -159,11 +156,6 @@ public abstract class TorchPolicy implements Policy {
     @Override
     public TextShape shape() {
         return loaded.shape();
-    }
-
-    @Override
-    public ParameterLayout layout() {
-        return layout;
     }
 
     @Override

@@ -65,7 +65,7 @@ public final class CudaErrors {
                 FailureKind.RESOURCE, "Cannot use the GPU: %s (%s)".formatted(reason(failure), text), failure));
     }
 
-    private static boolean isOfLibtorch(Throwable failure) {
+    static boolean isOfLibtorch(Throwable failure) {
         return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
                 .anyMatch(EngineException.class::isInstance);
     }

@@ -58,7 +58,7 @@ final class DeviceThreads {
         });
     }
 
-    private static <T> T holding(Lock lock, Supplier<T> call) {
+    static <T> T holding(Lock lock, Supplier<T> call) {
         lock.lock();
         try {
             return call.get();

@@ -22,11 +22,6 @@ public final class GpuLocks {
             return pass.get();
         }
         Lock lock = LOCKS.computeIfAbsent(lane.get(index), any -> new ReentrantLock(true));
-        lock.lock();
-        try {
-            return pass.get();
-        } finally {
-            lock.unlock();
-        }
+        return DeviceThreads.holding(lock, pass);
     }
 }

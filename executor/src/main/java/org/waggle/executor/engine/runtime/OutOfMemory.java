@@ -1,6 +1,5 @@
 package org.waggle.executor.engine.runtime;
 
-import ai.djl.engine.EngineException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -53,8 +52,9 @@ public final class OutOfMemory {
         try {
             return work.get();
         } catch (RuntimeException e) {
-            Optional<String> message =
-                    causes(e).anyMatch(Advised.class::isInstance) ? Optional.empty() : message(e, advice);
+            boolean isAdvised = Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
+                    .anyMatch(Advised.class::isInstance);
+            Optional<String> message = isAdvised ? Optional.empty() : message(e, advice);
             throw message.isEmpty() ? e : new RunException(FailureKind.RESOURCE, message.get(), new Advised(e));
         }
     }
@@ -65,7 +65,7 @@ public final class OutOfMemory {
     }
 
     private static Optional<String> message(Throwable failure, String advice) {
-        if (causes(failure).noneMatch(EngineException.class::isInstance)) {
+        if (!CudaErrors.isOfLibtorch(failure)) {
             return Optional.empty();
         }
         String reason = CudaErrors.reason(failure);
@@ -85,9 +85,5 @@ public final class OutOfMemory {
         return sizes.find()
                 ? ", with %s of %s free and %s more needed".formatted(sizes.group(3), sizes.group(2), sizes.group(1))
                 : "";
-    }
-
-    private static Stream<Throwable> causes(Throwable failure) {
-        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause);
     }
 }

@@ -1,9 +1,7 @@
 package org.waggle.executor.engine.runtime;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +15,7 @@ import java.util.zip.ZipOutputStream;
 import org.waggle.common.architecture.Script;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.JarText;
 
 /** Builds a TorchScript archive without weights: the engine's linked Python files, and an instance of their class. */
 public final class TorchArchive {
@@ -109,15 +108,11 @@ public final class TorchArchive {
     /** Returns the source of one of the engine's scripts, named without {@code .py}. */
     public static String text(String file) {
         String resource = resource(file);
-        try (InputStream in = TorchArchive.class.getResourceAsStream(resource)) {
-            if (in == null) {
-                throw new RunException(
-                        FailureKind.INTERNAL, "Missing value: " + resource + " in the executor's jar (rebuild it)");
-            }
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        if (!exists(file)) {
+            throw new RunException(
+                    FailureKind.INTERNAL, "Missing value: " + resource + " in the executor's jar (rebuild it)");
         }
+        return JarText.of(TorchArchive.class, resource);
     }
 
     /**

@@ -149,7 +149,7 @@ class PrecisionTest {
                     return new TokenDerivatives(ones, new float[batch.scored()]);
                 });
             }
-            return TestPolicies.floats(sum.slice(0, policy.layout().size()));
+            return TestPolicies.floats(sum.slice(0, policy.shape().layout().size()));
         }
     }
 

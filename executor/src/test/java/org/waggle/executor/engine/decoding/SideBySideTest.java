@@ -94,7 +94,8 @@ class SideBySideTest {
         try (GradientAccumulator sum = policy.accumulator()) {
             TokenScores scores = sum.add(batch, 1, seen -> new TokenDerivatives(seen.entropy(), seen.logp()));
             sum.add(batch, 1, seen -> new TokenDerivatives(seen.logp(), seen.logp()));
-            return new Outcome(TestPolicies.floats(sum.slice(0, policy.layout().size())), scores.logp(), draws(policy));
+            return new Outcome(
+                    TestPolicies.floats(sum.slice(0, policy.shape().layout().size())), scores.logp(), draws(policy));
         }
     }
 

@@ -15,7 +15,7 @@ final class GoldenGradients {
 
     /** Asserts agreement within 1e-4 of each tensor's largest value. */
     static void assertSame(GeneratingPolicy policy, GradientAccumulator gradient, GoldenTensors golden, String prefix) {
-        for (ParameterLayout.Parameter parameter : policy.layout().parameters()) {
+        for (ParameterLayout.Parameter parameter : policy.shape().layout().parameters()) {
             long from = parameter.offset();
             float[] actual = TestPolicies.floats(gradient.slice(from, from + parameter.size()));
             assertSame(actual, golden.floats(prefix + parameter.name()), prefix + parameter.name());

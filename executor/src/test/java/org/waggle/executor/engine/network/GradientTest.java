@@ -96,7 +96,7 @@ class GradientTest {
 
     /** The same norm, from the gradient itself. */
     private static double headNorm(GeneratingPolicy policy, TokenBatch one) {
-        ParameterLayout.Parameter head = policy.layout().parameters().stream()
+        ParameterLayout.Parameter head = policy.shape().layout().parameters().stream()
                 .filter(parameter -> parameter.name().equals(ParameterLayout.HEAD))
                 .findFirst()
                 .orElseThrow();
@@ -147,7 +147,8 @@ class GradientTest {
                 Arrays.fill(derivative, -1f / batch.scored());
                 return new TokenDerivatives(derivative, new float[batch.scored()]);
             });
-            float[] gradient = TestPolicies.floats(sum.slice(0, policy.layout().size()));
+            float[] gradient =
+                    TestPolicies.floats(sum.slice(0, policy.shape().layout().size()));
             assertThat(-loss[0]).isCloseTo(step.get("loss").floatValue(), within(1e-4f));
             assertThat(norm(gradient, 0, gradient.length))
                     .isCloseTo(step.get("grad_norm").doubleValue(), within(1e-4));

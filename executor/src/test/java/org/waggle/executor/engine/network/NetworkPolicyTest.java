@@ -289,7 +289,10 @@ class NetworkPolicyTest {
     }
 
     private static Pass pass(Policy policy) {
-        return pass(policy, policy.layout().parameters(), policy.layout().size());
+        return pass(
+                policy,
+                policy.shape().layout().parameters(),
+                policy.shape().layout().size());
     }
 
     private static Pass pass(Policy base, Lora lora) {

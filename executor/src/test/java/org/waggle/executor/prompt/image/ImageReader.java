@@ -12,7 +12,6 @@ import org.waggle.common.spi.DecodingSession;
 import org.waggle.executor.engine.EmbeddedImage;
 import org.waggle.executor.engine.GradientAccumulator;
 import org.waggle.executor.engine.ModelShape;
-import org.waggle.executor.engine.ParameterLayout;
 import org.waggle.executor.engine.Policy;
 import org.waggle.executor.engine.SequenceCost;
 import org.waggle.executor.engine.SessionSpec;
@@ -123,11 +122,6 @@ final class ImageReader implements Policy {
     @Override
     public ModelShape shape() {
         return shape;
-    }
-
-    @Override
-    public ParameterLayout layout() {
-        return shape.layout();
     }
 
     @Override

@@ -1,6 +1,5 @@
 package org.waggle.flow.policy;
 
-import java.nio.FloatBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -12,7 +11,6 @@ import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.DeviceValues;
 import org.waggle.executor.engine.GradientAccumulator;
 import org.waggle.executor.engine.ModelShape;
-import org.waggle.executor.engine.ParameterLayout;
 import org.waggle.executor.engine.Policy;
 import org.waggle.executor.engine.RowPadding;
 import org.waggle.executor.engine.SequenceCost;
@@ -95,11 +93,6 @@ final class DiffusionPolicy implements Policy, Denoiser {
     }
 
     @Override
-    public ParameterLayout layout() {
-        return shape.layout();
-    }
-
-    @Override
     public <S> S session(SessionSpec<S> spec) {
         if (spec instanceof GeneratorSpec generator) {
             return spec.type().cast(session(generator.slots()));
@@ -160,11 +153,6 @@ final class DiffusionPolicy implements Policy, Denoiser {
         @Override
         public long size() {
             return gradient.sum().size();
-        }
-
-        @Override
-        public FloatBuffer slice(long from, long to) {
-            return gradient.sum().slice(from, to);
         }
 
         @Override
