@@ -57,9 +57,13 @@ public record CodeHistory(Storage storage, RunFolder folder, Log log) {
     }
 
     List<Entry> entries() {
-        Path file = folder.codeHistory();
+        return read(folder.codeHistory(), Entry[].class);
+    }
+
+    /** Reads a JSON list that records earlier code; empty if there is no such file. */
+    <T> List<T> read(Path file, Class<T[]> type) {
         try {
-            return storage.exists(file) ? List.of(Json.as(Json.parse(storage.read(file)), Entry[].class)) : List.of();
+            return storage.exists(file) ? List.of(Json.as(Json.parse(storage.read(file)), type)) : List.of();
         } catch (IOException e) {
             throw new RunException(
                     FailureKind.INPUT,

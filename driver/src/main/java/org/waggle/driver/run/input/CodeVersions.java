@@ -1,6 +1,5 @@
 package org.waggle.driver.run.input;
 
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -11,8 +10,6 @@ import java.util.stream.IntStream;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.data.Records;
-import org.waggle.common.failure.FailureKind;
-import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Json;
 import org.waggle.common.storage.Storage;
@@ -42,7 +39,7 @@ public record CodeVersions(Storage storage, RunFolder folder) {
         if (now.hashes().isEmpty()) {
             return 0;
         }
-        List<Version> stored = stored();
+        List<Version> stored = history().read(file(), Version[].class);
         List<Version> versions = new ArrayList<>(stored.isEmpty() ? List.of(lastTrained()) : stored);
         int number = IntStream.range(0, versions.size())
                 .filter(i -> versions.get(i).agreesWith(now))
@@ -87,19 +84,5 @@ public record CodeVersions(Storage storage, RunFolder folder) {
 
     private Path file() {
         return new Path(folder.code(), "versions.json");
-    }
-
-    private List<Version> stored() {
-        try {
-            return storage.exists(file())
-                    ? List.of(Json.as(Json.parse(storage.read(file())), Version[].class))
-                    : List.of();
-        } catch (IOException e) {
-            throw new RunException(
-                    FailureKind.INPUT,
-                    "Cannot read %s: it is corrupt (delete it to continue without the record of earlier code)"
-                            .formatted(Storage.shown(file())),
-                    e);
-        }
     }
 }
