@@ -3,13 +3,17 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, TypeVar, cast
 
-from pyspark.ml.util import DefaultParamsReader, DefaultParamsWriter
+from pyspark.ml.util import DefaultParamsReader, DefaultParamsWriter, MLReadable, MLWritable
 
 from waggle import _functions
 from waggle._jvm import translated
+from waggle._params import PathLike, absolute
+from waggle._tables import any_session
 from waggle._transport import call
+
+_Self = TypeVar("_Self", bound="SavedParams")
 
 
 class ParamsWriter(DefaultParamsWriter):
@@ -26,3 +30,21 @@ class ParamsReader(DefaultParamsReader[Any]):
     def load(self, path: str) -> Any:
         with translated():
             return super().load(call(self.sparkSession, "files.readableStage", str(path)))
+
+
+class SavedParams(MLReadable[Any], MLWritable):
+    """A trainer or an evaluator, whose `write` returns a ParamsWriter."""
+
+    def save(self, path: PathLike) -> None:
+        """Saves the Params, including any reward functions, tools and environment."""
+        self.write().save(absolute(any_session(), path))
+
+    @classmethod
+    def load(cls: type[_Self], path: PathLike) -> _Self:
+        """Loads a saved trainer or evaluator. Its code is unpickled only by `fit` or `evaluate`."""
+        return cast(_Self, cls.read().load(absolute(any_session(), path)))
+
+    @classmethod
+    def read(cls) -> DefaultParamsReader[Any]:
+        """Returns a reader for what `save` wrote."""
+        return ParamsReader(cast(Any, cls))

@@ -20,7 +20,7 @@ from typing import Any, NamedTuple, TypeVar, cast, overload
 
 from pyspark.ml import Estimator
 from pyspark.ml.param import Param
-from pyspark.ml.util import DefaultParamsReader, MLReadable, MLWritable, MLWriter
+from pyspark.ml.util import MLWriter
 from pyspark.sql import DataFrame, SparkSession
 
 from waggle import _environments, _functions, _peft, _reward_process, _rewards, _stored_code, _trl, _warnings
@@ -32,7 +32,7 @@ from waggle._jvm import is_remote
 from waggle._messages import Interface
 from waggle._overrides import override, overrides
 from waggle._params import ArgumentError, AssignableParams, PathLike, absolute, alias, data_path, located, param, plain
-from waggle._saving import ParamsReader, ParamsWriter
+from waggle._saving import ParamsWriter, SavedParams
 from waggle._script import Script
 from waggle._service import Run
 from waggle._settings import CommonSettings
@@ -96,7 +96,7 @@ def _settings(value: Any) -> Any:
     return plain(value)
 
 
-class Method(Estimator[Model], CommonSettings, AssignableParams, MLReadable["Method"], MLWritable):
+class Method(Estimator[Model], CommonSettings, AssignableParams, SavedParams):
     """A training method as a Spark ML Estimator.
 
     Args:
@@ -391,10 +391,6 @@ class Method(Estimator[Model], CommonSettings, AssignableParams, MLReadable["Met
 
         return _Training(Order(spark, "TRAIN", folder, recipe, not run, table, views), script, fitted)
 
-    def save(self, path: PathLike) -> None:
-        """Saves the trainer's Params, including its reward functions, tools and environment."""
-        self.write().save(absolute(any_session(), path))
-
     def write(self) -> MLWriter:
         """Returns a writer for the trainer's Params."""
         storable = self.copy()
@@ -403,16 +399,6 @@ class Method(Estimator[Model], CommonSettings, AssignableParams, MLReadable["Met
             if (code := self._values().get(name)) is not None and not _functions.is_stored(code):
                 storable.set(self.getParam(name), _functions.stored(code))
         return ParamsWriter(storable.setParams(reward=_rewards.stored(self._values().get("reward"))))
-
-    @classmethod
-    def load(cls: type[_Self], path: PathLike) -> _Self:
-        """Loads a saved trainer. Its code is unpickled only by `fit`."""
-        return cast(_Self, cls.read().load(absolute(any_session(), path)))
-
-    @classmethod
-    def read(cls) -> DefaultParamsReader[Any]:
-        """Returns a reader for saved trainers."""
-        return ParamsReader(cast(Any, cls))
 
 
 def keywords(init: _Init) -> _Init:

@@ -8,18 +8,18 @@ import tempfile
 from collections.abc import Sequence
 from contextlib import suppress
 from pathlib import Path
-from typing import Any, cast
+from typing import Any
 
 from pyspark.ml.evaluation import Evaluator
 from pyspark.ml.param import TypeConverters
-from pyspark.ml.util import DefaultParamsReader, MLReadable, MLWritable, MLWriter
+from pyspark.ml.util import MLWriter
 from pyspark.sql import DataFrame
 
 from waggle import _functions, _rewards
-from waggle._params import AssignableParams, PathLike, absolute, located, param, plain
-from waggle._saving import ParamsReader, ParamsWriter
+from waggle._params import AssignableParams, PathLike, located, param, plain
+from waggle._saving import ParamsWriter, SavedParams
 from waggle._search import reward_spec
-from waggle._tables import any_session, data_frame
+from waggle._tables import data_frame
 from waggle._transport import call
 from waggle.errors import Error
 from waggle.model import Model
@@ -29,7 +29,7 @@ def _path(model: Any) -> str:
     return model.path if isinstance(model, Model) else TypeConverters.toString(plain(model))
 
 
-class RewardEvaluator(Evaluator, AssignableParams, MLReadable["RewardEvaluator"], MLWritable):
+class RewardEvaluator(Evaluator, AssignableParams, SavedParams):
     """The mean reward of the completions that `Model.transform` has added to a table.
 
     The executors score the rows, each alone. `evaluate` raises Error for an empty table, a row without a completion, or a
@@ -75,24 +75,10 @@ class RewardEvaluator(Evaluator, AssignableParams, MLReadable["RewardEvaluator"]
             reward = reward_spec(spark, given.get("reward"), Path(scratch), given.get("reward_weights"))
             return float(call(spark, "tables.meanReward", table, reward, *columns, tokenizer))
 
-    def save(self, path: PathLike) -> None:
-        """Saves the evaluator's Params, including its reward functions."""
-        self.write().save(absolute(any_session(), path))
-
     def write(self) -> MLWriter:
         """Returns a writer for the evaluator's Params."""
         stored = {self.reward: _rewards.stored(self.getOrDefault(self.reward))} if self.isSet(self.reward) else None
         return ParamsWriter(self.copy(stored))
-
-    @classmethod
-    def load(cls, path: PathLike) -> RewardEvaluator:
-        """Loads a saved evaluator. Its code is unpickled only by `evaluate`."""
-        return cast(RewardEvaluator, cls.read().load(absolute(any_session(), path)))
-
-    @classmethod
-    def read(cls) -> DefaultParamsReader[Any]:
-        """Returns a reader for saved evaluators."""
-        return ParamsReader(cast(Any, cls))
 
 
 def _refuse_token_readers(reward: Any) -> None:
