@@ -72,6 +72,16 @@ class Environment:
             raise ArgumentError("Cannot use max_tool_calling_iterations without tools or an environment")
 
     @classmethod
+    def checked(cls, tools: Any, factory: Any, environment: Any, max_tool_calling_iterations: int | None = None) -> Environment:
+        """Takes arguments that no Param has checked."""
+        return cls(
+            None if tools is None else checked_tools(tools),
+            None if factory is None else checked_factory(factory),
+            None if environment is None else checked_keys(environment),
+            max_tool_calling_iterations,
+        )
+
+    @classmethod
     def taken_from(cls, values: dict[str, Any]) -> Environment:
         """Removes the keywords from a trainer's values, and loads those that a saved trainer has pickled."""
         return cls(*(restored(values.pop(keyword, None)) for keyword in KEYWORDS))

@@ -11,7 +11,7 @@ from typing import Any
 
 from waggle import _rewards, _warnings
 from waggle._corrections import Corrections
-from waggle._environments import Environment, Factory, Tools, checked_factory, checked_keys, checked_tools
+from waggle._environments import Environment, Factory, Tools
 from waggle._jobs import Job, Order
 from waggle._keys import common_override
 from waggle._messages import Interface
@@ -76,11 +76,7 @@ def resume(
     spark = any_session()
     changes = {"num_train_epochs": num_train_epochs, "max_steps": max_steps, "strict": strict, "allow_warnings": allow_warnings}
     overrides = [common_override(spark, keyword, plain(value)) for keyword, value in changes.items() if value is not None]
-    agent = Environment(
-        None if tools is None else checked_tools(tools),
-        None if environment_factory is None else checked_factory(environment_factory),
-        None if environment is None else checked_keys(environment),
-    )
+    agent = Environment.checked(tools, environment_factory, environment)
     with _warnings.collected(_warnings.current()), tempfile.TemporaryDirectory() as scratch:
         corrections = Corrections(spark, run, scratch)
         corrections.give(reward, agent)

@@ -14,7 +14,7 @@ from pyspark.ml.util import JavaMLWritable, MLReadable, MLReader, MLWriter
 from pyspark.sql import DataFrame, SparkSession
 
 from waggle import _downloads, _migration, _model_paths, _transfer
-from waggle._environments import Environment, Factory, Tools, checked_factory, checked_keys, checked_tools, with_prompts
+from waggle._environments import Environment, Factory, Tools, with_prompts
 from waggle._files import table_or_files
 from waggle._jvm import JavaObject, active, is_running
 from waggle._params import ArgumentError, AssignableParams, PathLike, param
@@ -210,12 +210,7 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
             question, params = None, question
         if max_tokens is not None and max_completion_length is not None:
             raise ArgumentError("Cannot set both max_tokens and max_completion_length: they are the same setting")
-        given = Environment(
-            None if tools is None else checked_tools(tools),
-            None if environment_factory is None else checked_factory(environment_factory),
-            None if environment is None else checked_keys(environment),
-            max_tool_calling_iterations,
-        )
+        given = Environment.checked(tools, environment_factory, environment, max_tool_calling_iterations)
         reads_all = bool(given or self._trained_run) or reward is not None
         rows = table_or_files(dataset if table is None else table, self._input(question), exact=reads_all)
         # The JVM reads the code at once, and sends it with the query.
