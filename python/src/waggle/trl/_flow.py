@@ -99,10 +99,11 @@ class Flow:
         speed = len(self._trained) * self._updates / seconds
         args = self._args
         batch = args.per_device_train_batch_size * args.gradient_accumulation_steps * getattr(args, "num_devices", 1)
-        metrics = _logs.summary(self._trained) | {
+        metrics = {
             "train_runtime": seconds,
-            "train_samples_per_second": speed * batch,
             "train_steps_per_second": speed,
+            "train_loss": _logs.mean_loss(self._trained),
+            "train_samples_per_second": speed * batch,
             "total_flos": self._state.total_flos,
         }
         metrics |= _logs.remainder(self._trainer._kind, self._unlogged)

@@ -58,7 +58,7 @@ def training(kind: str, lines: Sequence[Line]) -> dict[str, float]:
     latest = {name: value for line in lines for name, value in _picked(line, _LATEST).items()}
     latest["grad_norm"] = float(lines[-1].get("grad_norm", 0))
     epoch = {"epoch": latest.pop("epoch")} if "epoch" in latest else {}
-    return {"loss": _loss(lines)} | latest | means | epoch
+    return {"loss": mean_loss(lines)} | latest | means | epoch
 
 
 def evaluation(kind: str, line: Line, prefix: str = "eval") -> dict[str, float]:
@@ -100,15 +100,8 @@ def named_evaluation(kind: str, line: Line, prefix: str) -> dict[str, float]:
     return evaluation(kind, line, prefix) | unnamed
 
 
-def summary(lines: Sequence[Line]) -> dict[str, float]:
-    """Returns the entry that ends a training of these steps."""
-    seconds = sum(float(line.get("time/step", 0)) for line in lines)
-    totals = {"train_runtime": seconds, "train_steps_per_second": len(lines) / seconds if seconds else 0.0}
-    return totals | {"train_loss": _loss(lines)} | _picked(lines[-1] if lines else {}, {"epoch": "data/epoch"})
-
-
 def remainder(kind: str, lines: Sequence[Line]) -> dict[str, float]:
-    """Returns what TRL adds to that entry: the metrics of the steps since the previous one, without the optimizer's."""
+    """Returns what TRL adds to a training's totals: the metrics of the steps since the last entry, but not the optimizer's."""
     entry = training(kind, lines) if lines else {}
     return {name: value for name, value in entry.items() if name not in ("loss", "grad_norm", "learning_rate", "epoch")}
 
@@ -167,7 +160,8 @@ def _picked(line: Line, names: Mapping[str, str]) -> dict[str, float]:
     return {theirs: float(line[ours]) for theirs, ours in names.items() if ours in line}
 
 
-def _loss(lines: Sequence[Line]) -> float:
+def mean_loss(lines: Sequence[Line]) -> float:
+    """Returns the mean loss of these steps; 0 if there are none."""
     return _mean(float(line.get("loss", 0)) for line in lines)
 
 

@@ -42,8 +42,6 @@ class Source:
     Attributes:
         path: A Hub id or a folder; an adapter's folder for a PeftModel.
         name: The Hub id or folder that the model was loaded from.
-        dtype: Of a model object, such as "bfloat16".
-        quantization_config: What a model object was loaded with.
         adapter: The configuration of a PeftModel.
         frozen: What the script froze, as a value of the model's key `frozen`; of a PeftModel, only within its adapter.
         original: The Hub id or folder that a trained adapter can name as its base, in place of a saved copy.
@@ -54,8 +52,6 @@ class Source:
 
     path: str
     name: str
-    dtype: str | None = None
-    quantization_config: Any | None = None
     adapter: Any | None = None
     frozen: tuple[str, ...] = ()
     original: str | None = None
@@ -163,18 +159,12 @@ def _of_object(model: Any, tokenizer: Any, scratch: Path, pad: str | None) -> So
         raise Error(f"Invalid model: {reason}")
     name = model.name_or_path
     folder, original = origin(name)
-    loaded = Source(
-        original,
-        name,
-        str(model.dtype).removeprefix("torch."),
-        getattr(model.config, "quantization_config", None),
-    )
     weights = changed_weights(model, folder) if folder else ["its weights"]
     settings = changed_settings(model, folder) if folder else []
     # TRL replaces the model's pad_token_id by the tokenizer's, as the run does.
     if not weights and (not settings or (pad and settings == ["pad_token_id"])):
         named = _of_name(original, tokenizer, scratch, pad)
-        return replace(loaded, path=named.path, original=named.original, pad_token=pad if settings else named.pad_token)
+        return replace(named, name=name, pad_token=pad if settings else named.pad_token)
     tokenizer = _own_tokenizer(original) if tokenizer is None else tokenizer
     if tokenizer is None:
         raise Error("Missing value: processing_class (the model was not loaded from a folder or Hub id with a tokenizer)")
@@ -194,9 +184,9 @@ def _of_object(model: Any, tokenizer: Any, scratch: Path, pad: str | None) -> So
     path = _saved(scratch, write)
     of_base = {key for key in weights if not key.startswith(_HEADS)} | set(filterfalse(_ADAPTER_KEYS.fullmatch, settings))
     if folder and not of_base:
-        return replace(loaded, path=path, original=original, original_hashes=_base_fingerprint.of_files(model, folder))
+        return Source(path, name, original=original, original_hashes=_base_fingerprint.of_files(model, folder))
     resizing = {"vocab_size", *(f"{layer}.weight" for layer in _adapters.vocabulary_layers(model))}
-    return replace(loaded, path=path, before_resizing=original if "vocab_size" in of_base and of_base <= resizing else None)
+    return Source(path, name, before_resizing=original if "vocab_size" in of_base and of_base <= resizing else None)
 
 
 def _reads_bitsandbytes(conversion: Any) -> bool:
