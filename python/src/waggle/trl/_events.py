@@ -11,6 +11,7 @@ from waggle.trl import _reporting
 from waggle.trl._flow import Flow
 from waggle.trl._folder import Folder
 from waggle.trl._handler import CallbackHandler
+from waggle.trl._policy import Policy
 from waggle.trl._state import TrainerControl, TrainerState
 
 
@@ -26,13 +27,13 @@ class Events(ABC):
     eval_dataset: Any = None
     _tokenizer: Any
     _kind: str
+    _policy: Policy
     # The warnings that this trainer has shown. Each training records them again.
     _shown: set[RunWarning]
     _running: Flow | None = None
     _why_not_sent = "it uses the trainer"
 
-    def _init_events(self, kind: str, callbacks: Iterable[Any] | None) -> None:
-        self._kind = kind
+    def _init_events(self, callbacks: Iterable[Any] | None) -> None:
         self.state = TrainerState()
         self.control = TrainerControl()
         self.callback_handler = CallbackHandler()
@@ -70,10 +71,6 @@ class Events(ABC):
     def _counts_tokens(self) -> bool:
         return self.args.include_num_input_tokens_seen not in ("no", False)
 
-    def _flow(self) -> Flow:
-        """Prepares a training."""
-        return Flow(self)
-
     def _evaluated(self, entries: Iterable[dict[str, float]]) -> dict[str, float]:
         """Logs the entry of each evaluated dataset, and returns all their metrics."""
         merged: dict[str, float] = {}
@@ -92,14 +89,6 @@ class Events(ABC):
     def _write_model(self, folder: Folder) -> None:
         """Writes the current model and its tokenizer."""
 
-    @abstractmethod
-    def _expire_model(self) -> None:
-        """Notes that a step has changed the weights."""
-
-    @abstractmethod
-    def _model_for_callbacks(self) -> Any:
-        """Returns the model object, or a stand-in that creates it on first use."""
-
     def _fire(self, event: str, **given: Any) -> None:
-        given |= {"model": self._model_for_callbacks(), "processing_class": self._tokenizer}
+        given |= {"model": self._policy.lazily(), "processing_class": self._tokenizer}
         self.control = self.callback_handler.call_event(event, self.args, self.state, self.control, **given)

@@ -20,6 +20,7 @@ from waggle.trl._folder import Folder
 from waggle.trl._handler import CallbackHandler
 from waggle.trl._history import History
 from waggle.trl._plan import SAMPLING
+from waggle.trl._policy import Policy
 from waggle.trl._state import TrainerControl, TrainerState, TrainOutput
 
 _EVALUATED = re.compile(r"eval_(.*_)?runtime")
@@ -33,6 +34,7 @@ class Steered(Protocol):
     control: TrainerControl
     callback_handler: CallbackHandler
     _kind: str
+    _policy: Policy
     _running: Flow | None
 
     @property
@@ -49,8 +51,6 @@ class Steered(Protocol):
     def _export_checkpoint(self, step: int) -> None: ...
 
     def _write_model(self, folder: Folder) -> None: ...
-
-    def _expire_model(self) -> None: ...
 
 
 class Flow:
@@ -208,7 +208,7 @@ class Flow:
             begun = time.monotonic()
             if (line := self.steps.train()) is None:
                 return False
-            trainer._expire_model()
+            trainer._policy.expire()
             line["time/step"] = time.monotonic() - begun
             self._trained.append({"loss": line.get("loss", 0)})
             self._follow_correction(line)

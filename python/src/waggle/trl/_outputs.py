@@ -19,7 +19,6 @@ from waggle.trl import _card, _hub, _runs, _training_args
 from waggle.trl._changes import is_state_of
 from waggle.trl._events import Events
 from waggle.trl._folder import Folder
-from waggle.trl._policy import Policy
 
 
 class Outputs(Events):
@@ -31,7 +30,6 @@ class Outputs(Events):
 
     hub_model_id: str | None = None
     _method: type[Method]
-    _policy: Policy
     _run: Folder
 
     @property
@@ -157,12 +155,6 @@ class Outputs(Events):
                 revision=revision or args.hub_revision,
                 commit_message=message,
             )
-
-    def _expire_model(self) -> None:
-        self._policy.expire()
-
-    def _model_for_callbacks(self) -> Any:
-        return self._policy.lazily()
 
     def _export_checkpoint(self, step: int) -> None:
         """Writes checkpoint-N, and removes those whose steps the run no longer keeps."""

@@ -115,7 +115,7 @@ class Trainer(Outputs, metaclass=_TrainerType):
         plan.check()
         _defaults.note_earlier_trl(plan)
         self._policy = Policy(plan, self._tokenizer)
-        self._init_events(self._kind, given["callbacks"])
+        self._init_events(given["callbacks"])
 
     if not TYPE_CHECKING:  # The type checker would accept any attribute.
 
@@ -225,7 +225,7 @@ class Trainer(Outputs, metaclass=_TrainerType):
         _conventions.note_differences(plan, plan.text_roles or data.roles)
         if self.args.eval_on_start and self._dataset("eval_dataset") is None:
             raise Error("Missing value: eval_dataset (eval_on_start needs one)")
-        flow = self._flow()
+        flow = Flow(self)
         self._policy.source, self._run = source, _runs.create(self._output, plan, source)
         return flow, lambda: estimator._fit(data.train, self._run.uri, data.held_out, flow.follow, self._interface)
 
@@ -238,7 +238,7 @@ class Trainer(Outputs, metaclass=_TrainerType):
         _runs.warn_of_changes(run, plan, corrections.adopted)
         self._run = _runs.continued(self._output, run, step)
         self._policy.source = _runs.source(self._run)
-        flow = self._flow()
+        flow = Flow(self)
         return flow, lambda: resumed(self._run.uri, script, overrides, flow.follow, self._interface)
 
     @property
