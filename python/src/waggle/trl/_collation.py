@@ -20,7 +20,7 @@ from waggle._remote_tables import remote_frame
 from waggle._tables import any_session
 from waggle._warnings import RunWarning, warn
 from waggle.errors import Error
-from waggle.trl import _collators, _columns, _examples, _vision
+from waggle.trl import _collators, _columns, _examples, _processors, _vision
 from waggle.trl._examples import Example
 from waggle.trl._pixels import Pixels
 from waggle.trl._plan import Plan
@@ -219,7 +219,7 @@ class Collation:
     @contextmanager
     def _tokenizer_as_in_trl(self) -> Iterator[None]:
         """Gives the script's tokenizer the config's EOS token and chat template, and a padding token if it has none."""
-        own = getattr(self._tokenizer, "tokenizer", self._tokenizer)
+        own = _processors.tokenizer_of(self._tokenizer)
         with ExitStack() as stack:
             for name, value in self._plan.replacements.items():
                 if value and own is not None:

@@ -17,7 +17,7 @@ from waggle._params import located, plain
 from waggle._tables import any_session, data_frame, is_distributed, local_rows
 from waggle._transport import Handle, call
 from waggle.errors import Error
-from waggle.trl import _columns, _data, _former, _loading, _models, _tokenizer_check
+from waggle.trl import _columns, _data, _former, _loading, _models, _processors, _tokenizer_check
 from waggle.trl._plan import Plan
 from waggle.trl._policy import name_of
 from waggle.trl._sequences import IGNORED, listed
@@ -144,7 +144,7 @@ def _opened(plan: Plan, tokenizer: Any, roles: dict[str, str], masks_prompt: boo
     rules = {"completion_only_loss": masks_prompt, "assistant_only_loss": bool(plan.args.assistant_only_loss)}
     with tempfile.TemporaryDirectory() as folder, ExitStack() as sent:
         if tokenizer is not None:
-            with _models.as_fast(getattr(tokenizer, "tokenizer", tokenizer)) as fast:
+            with _models.as_fast(_processors.tokenizer_of(tokenizer)) as fast:
                 fast.save_pretrained(folder)
             source = f"file:{folder}"
             if is_remote(spark):

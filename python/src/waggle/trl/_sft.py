@@ -11,7 +11,7 @@ from waggle._held_out import each
 from waggle._warnings import Collector, collected
 from waggle.errors import Error
 from waggle.estimator import Method
-from waggle.trl import _columns, _examples, _vision
+from waggle.trl import _columns, _examples, _processors, _vision
 from waggle.trl._collation import Collation
 from waggle.trl._data import Data
 from waggle.trl._models import Source
@@ -65,7 +65,7 @@ class CollatingTrainer(Trainer):
         """The collator that was given, or else one that pads."""
         if (given := self._given["data_collator"]) is not None:
             return given
-        tokenizer = getattr(self.processing_class, "tokenizer", self.processing_class)
+        tokenizer = _processors.tokenizer_of(self.processing_class)
         return PaddingCollator(tokenizer.convert_tokens_to_ids(self.args.pad_token or tokenizer.pad_token or tokenizer.eos_token))
 
     @data_collator.setter

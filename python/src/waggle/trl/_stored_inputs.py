@@ -62,22 +62,10 @@ def warn_of_changes(run: Folder, stored: Mapping[str, Any], plan: Plan, model: s
         if before and after and before.startswith(_SPARK) != after.startswith(_SPARK):
             unknown.append(name)
         elif before != after:
-            warn(
-                RunWarning(
-                    "changed-data-ignored",
-                    f"{name} is not the one that {run} started with. Unlike in TRL, it is ignored, and the run continues on its"
-                    f" stored rows (to use it, {_REMEDY})",
-                )
-            )
+            _warn_of_data(f"{name} is not the one that {run} started with")
     # A collator is compared by its effect, which other rows would change too.
     if stored["collated"] is not None and now["data"] == stored["data"] and stored["collated"] != _collated(plan):
-        warn(
-            RunWarning(
-                "changed-data-ignored",
-                f"data_collator gives other tokens or labels than when {run} started. Unlike in TRL, it is ignored, and the run"
-                f" continues on its stored rows (to use it, {_REMEDY})",
-            )
-        )
+        _warn_of_data(f"data_collator gives other tokens or labels than when {run} started")
     if not any(name in unknown for name in _CODE):
         _warn_of_code(run, stored["code"], now["code"], plan, adopted)
     _warn_of_model(run, stored["model"], model)
@@ -87,6 +75,11 @@ def warn_of_changes(run: Folder, stored: Mapping[str, Any], plan: Plan, model: s
                 "resumed-without-comparison", f"cannot tell whether {', '.join(unknown)} changed; {run} uses what it stored"
             )
         )
+
+
+def _warn_of_data(change: str) -> None:
+    message = f"{change}. Unlike in TRL, it is ignored, and the run continues on its stored rows (to use it, {_REMEDY})"
+    warn(RunWarning("changed-data-ignored", message))
 
 
 def _warn_of_code(
