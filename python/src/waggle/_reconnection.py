@@ -8,7 +8,8 @@ from typing import Any
 
 _LOCK = threading.Lock()
 # PySpark 4.1 can deadlock if a session is collected during another's request (SPARK-55020).
-_ENDED: list[Any] = []
+# The channels of these replaced sessions are still open, since other threads may be using them.
+ENDED_SESSIONS: list[Any] = []
 
 
 def renew(spark: Any, ended_id: str) -> None:
@@ -35,9 +36,4 @@ def replace_client(spark: Any) -> None:
     spark._session_id = other._session_id
     # At exit, PySpark sends each client's server a request, and would repeat it for ten minutes if that is gone.
     other.client.set_retry_policies([])
-    _ENDED.append(other)
-
-
-def ended_sessions() -> list[Any]:
-    """Returns the sessions that were replaced. Their channels are still open, since other threads may be using them."""
-    return list(_ENDED)
+    ENDED_SESSIONS.append(other)

@@ -10,6 +10,7 @@ from typing import Any, cast
 
 from pyspark.sql import SparkSession
 
+from waggle import _rewards
 from waggle._fingerprints import OWN, Fingerprint, fingerprint, look_up
 from waggle._functions import fingerprints, is_stored
 from waggle._migration import code_manifest
@@ -50,8 +51,7 @@ def recorded(spark: SparkSession, archive: str) -> list[Stored]:
 
 def given(rewards: Any, tools: Any, environment_factory: Any) -> list[Fingerprint]:
     """Returns the fingerprints of the functions and classes among a trainer's arguments."""
-    listed = [one for value in (rewards, tools) for one in (value if isinstance(value, list | tuple) else [value])]
-    functions = [one for one in listed if callable(one) and not hasattr(one, "save_pretrained")]
+    functions = [*_rewards.functions(rewards).values(), *_rewards.functions(tools).values()]
     has_factory = environment_factory is not None and not is_stored(environment_factory)
     return fingerprints([*functions, environment_factory] if has_factory else functions)
 
@@ -97,12 +97,9 @@ def warn_of_changes(
             changed = f"{function['name']} has changed since {run} started{where}"
             is_in_script = any(one["channel"] for one in namesakes)
             is_used = is_in_script if adopted is None else function["name"] in adopted
-            if is_used and is_in_script:
-                warn(
-                    RunWarning("changed-code-used", f"{changed}. It runs in the script, so resuming continues with the new code")
-                )
-            elif is_used:
-                warn(RunWarning("changed-code-used", f"{changed}. Resuming continues with the new code"))
+            if is_used:
+                resuming = "It runs in the script, so resuming" if is_in_script else "Resuming"
+                warn(RunWarning("changed-code-used", f"{changed}. {resuming} continues with the new code"))
             else:
                 ignored = f"{changed}. Resuming continues with the stored code (to use the new code, {remedy})"
                 warn(RunWarning("changed-code-ignored", ignored))

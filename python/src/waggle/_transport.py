@@ -18,7 +18,7 @@ from pyspark.sql import DataFrame, SparkSession
 from waggle._console import uncaptured
 from waggle._failures import has_session_ended, translate_remote_actions, unanswered
 from waggle._jvm import GATEWAY, is_remote, java, remote_session, translated
-from waggle._reconnection import ended_sessions, renew
+from waggle._reconnection import ENDED_SESSIONS, renew
 from waggle._umask import umask
 from waggle._version import __version__
 from waggle.errors import Error
@@ -140,7 +140,7 @@ def call(spark: SparkSession, name: str, *arguments: Any) -> Any:
 @atexit.register
 def _close_channels() -> None:
     """PySpark would close them once Python has ended gRPC's threads, and may then wait for those for ever."""
-    for spark in [*_RELEASED, *ended_sessions()]:
+    for spark in [*_RELEASED, *ENDED_SESSIONS]:
         cast(Any, spark).client.close()
 
 
