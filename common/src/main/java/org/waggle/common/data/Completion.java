@@ -135,6 +135,12 @@ public record Completion(
         return new Completion(sample, all, text, longer, stop, origin, extra, attachments);
     }
 
+    /** Returns a copy whose text is only its {@link Reasoning#reply}. The tokens are unchanged. */
+    public Completion reply() {
+        String reply = Reasoning.reply(extra.getOrDefault(OPENED, ""), text);
+        return new Completion(sample, tokens, reply, trace, stop, origin, extra, attachments);
+    }
+
     /** Returns whether it ends inside a reasoning block, which it or its prompt opened. */
     public boolean endsInReasoning() {
         String known = extra.get(ENDS_IN_REASONING);

@@ -84,16 +84,39 @@ public record Reasoning(String reasoning, String content) {
     }
 
     /**
-     * Returns the text after the last {@code </think>} or {@code <channel|>}, or all of it if there is none. The
-     * opening tag is not needed, since it may be in the prompt.
+     * Returns the text after the last {@code </think>}, {@code [/THINK]} or {@code <channel|>}, or all of it if there
+     * is none. The opening tag is not needed, since it may be in the prompt.
      */
     public static String after(String text) {
         int end = 0;
-        for (String tag : List.of(Action.END_OF_REASONING, END_OF_CHANNEL)) {
+        for (String tag : List.of(Action.END_OF_REASONING, "[/THINK]", END_OF_CHANNEL)) {
             int index = text.lastIndexOf(tag);
             end = index < 0 ? end : Math.max(end, index + tag.length());
         }
         return text.substring(end);
+    }
+
+    /**
+     * Returns what a turn says apart from its finished reasoning. That is the text {@link #after} the model's own
+     * reasoning, without the blocks that a prompt asked for, which may also follow the answer.
+     *
+     * @param opened the tags that the prompt left open, as in {@link Completion#OPENED}
+     */
+    public static String reply(String opened, String text) {
+        String rest = after(text);
+        StringBuilder reply = new StringBuilder();
+        boolean isOpen = rest.length() == text.length() && isUnfinished(opened);
+        int done = 0;
+        for (Matcher tag = ANY_TAG.matcher(rest); tag.find(); isOpen = tag.group(1) == null) {
+            if (isOpen && tag.group(1) != null) {
+                done = tag.end();
+            } else if (!isOpen) {
+                reply.append(rest, done, tag.start());
+                done = tag.start();
+            }
+        }
+        reply.append(rest, done, rest.length());
+        return reply.length() == text.length() ? text : reply.toString().strip();
     }
 
     /** Returns the index after the tag that closes a block, or the text's length if there is none. */

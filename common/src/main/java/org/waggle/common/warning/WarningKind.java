@@ -37,7 +37,7 @@ public enum WarningKind {
     STRUCTURE_AS_TEXT(
             "A list or an object reaches the model as text, usually with its brackets and quotes. Name one item in `task.columns`, as in `answer.0`, give a conversation the role `messages`, or build the text with a template or SQL."),
     SEVERAL_ANSWERS(
-            "The ground truth is a list of texts. `math` and `numeric` accept any one of them, and `exact-match` does so with `any-listed: true`. To require all, join them into one text."),
+            "The ground truth is a list of texts. `math`, `numeric` and `exact-match` accept any one of them. To require all, join them into one text."),
     HIDDEN_NAMES(
             "A row's tests call a function or class whose name the prompt does not have, so a right program passes only if it guesses the name. Add the declaration or a test to the prompt, with the role `prompt_input` or a template in `task.columns`."),
     REPEATED_PROMPTS(

@@ -17,6 +17,8 @@ old-values:
   prompt.chat.tool-format: template-json
   recipe.validation: {loss: never}
   reward.code.grading: strict
+  reward.exact-match.any-listed: false
+  reward.exact-match.normalize: false
   reward.exact-match.unfinished-reasoning: score
   reward.format-tags.unfinished-reasoning: score
   reward.grounding.unfinished-reasoning: score

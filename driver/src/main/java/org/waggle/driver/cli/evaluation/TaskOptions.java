@@ -81,9 +81,9 @@ final class TaskOptions {
     @Option(
             names = "--answer",
             paramLabel = "REGEX",
-            defaultValue = "(?s).+",
+            defaultValue = "",
             description = "Regular expression that extracts the answer for maj@k: its last match, or that match's"
-                    + " first group (default: the whole completion).")
+                    + " first group (default: the final answer).")
     private String answer = "";
 
     @Option(

@@ -10,7 +10,7 @@ import org.waggle.driver.dataset.format.RowMessages;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.ColumnPath;
 import org.waggle.executor.prompt.task.RowTask;
-import org.waggle.executor.score.reward.AcceptedAnswers;
+import org.waggle.executor.score.reward.answer.AcceptedAnswers;
 import org.waggle.executor.text.tokenizer.ReservedExtra;
 
 /**

@@ -37,8 +37,7 @@ enum RowHint {
                     + " schema, as in %s (to keep those of each call, store the arguments as JSON text)"),
     SEVERAL_ANSWERS(
             WarningKind.SEVERAL_ANSWERS,
-            "column '%s' lists several answers: math and numeric accept any one (to require all, join them into"
-                    + " one text), but exact-match requires the list itself (for any one, set its any-listed: true)"),
+            "column '%s' lists several answers, of which verifiers accept any one (to require all, join them into one text)"),
     HIDDEN_NAME(
             WarningKind.HIDDEN_NAMES,
             "the tests need a name that the prompt lacks, such as '%s', so a right reply may score 0 (add its"

@@ -20,7 +20,7 @@ import org.waggle.executor.prompt.PromptInspection;
 import org.waggle.executor.prompt.image.ImageMessages;
 import org.waggle.executor.prompt.task.RowTask;
 import org.waggle.executor.prompt.task.Table;
-import org.waggle.executor.score.reward.AcceptedAnswers;
+import org.waggle.executor.score.reward.answer.AcceptedAnswers;
 import org.waggle.executor.text.tokenizer.ReservedExtra;
 
 /**

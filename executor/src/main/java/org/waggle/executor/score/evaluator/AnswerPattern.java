@@ -3,17 +3,19 @@ package org.waggle.executor.score.evaluator;
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
+import java.util.List;
 import java.util.Optional;
+import org.waggle.common.data.Completion;
 import org.waggle.common.failure.Check;
+import org.waggle.executor.score.reward.math.DistinctAnswers;
 
-/** Extracts a completion's answer: the last non-blank match of a regular expression, or of its first capture group. */
+/** Reads the answers with which completions vote: their final answers, or the matches of a regular expression. */
 public final class AnswerPattern {
-    private final Pattern pattern;
+    /** The description of the recipe key. */
+    public static final String DOC = "RE2 regular expression that extracts the answer: the last non-empty match, or its"
+            + " first capture group. Without one, final answers are read and compared as by the reward math.";
 
-    /** Compiles an expression that {@link #check} has accepted. */
-    public AnswerPattern(String expression) {
-        this.pattern = Pattern.compile(expression);
-    }
+    private AnswerPattern() {}
 
     /** Rejects an invalid regular expression. */
     public static void check(String expression) {
@@ -24,8 +26,20 @@ public final class AnswerPattern {
         }
     }
 
-    /** Returns a completion's answer, if any, without surrounding whitespace. */
-    public Optional<String> last(String text) {
+    /**
+     * Returns each completion's answer, if it has one, as a text that is equal for equal answers.
+     *
+     * @param expression one that {@link #check} has accepted; empty for the final answers
+     */
+    public static List<Optional<String>> answers(String expression, List<Completion> completions) {
+        if (expression.isEmpty()) {
+            return completions.stream().map(new DistinctAnswers()::of).toList();
+        }
+        Pattern pattern = Pattern.compile(expression);
+        return completions.stream().map(each -> last(pattern, each.text())).toList();
+    }
+
+    private static Optional<String> last(Pattern pattern, String text) {
         Matcher matcher = pattern.matcher(text);
         String last = "";
         while (matcher.find()) {

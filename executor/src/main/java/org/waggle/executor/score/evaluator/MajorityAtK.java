@@ -2,6 +2,7 @@ package org.waggle.executor.score.evaluator;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.IntToDoubleFunction;
@@ -35,9 +36,7 @@ public record MajorityAtK(
         @Default("1") @Doc("Minimum score of a correct answer.")
         double threshold,
 
-        @Default("\"(?s).+\"")
-        @Doc("RE2 regular expression that extracts the answer: the last non-empty match, or its first capture group.")
-        String answer,
+        @Default("''") @Doc(AnswerPattern.DOC) String answer,
 
         @Default("{}") @Doc("Sampling parameters. Temperature 0 is greedy decoding and requires samples: 1.")
         SamplingSettings sampling)
@@ -55,12 +54,11 @@ public record MajorityAtK(
 
     @Override
     public IntToDoubleFunction metricAtK(List<Completion> completions, boolean[] right) {
-        AnswerPattern pattern = new AnswerPattern(answer);
+        List<Optional<String>> given = AnswerPattern.answers(answer, completions);
         SortedMap<String, MajorityVoteEstimator.Answer> answers = new TreeMap<>();
         for (int i = 0; i < right.length; i++) {
             MajorityVoteEstimator.Answer one = new MajorityVoteEstimator.Answer(1, right[i]);
-            pattern.last(completions.get(i).text())
-                    .ifPresent(text -> answers.merge(text, one, MajorityVoteEstimator.Answer::and));
+            given.get(i).ifPresent(text -> answers.merge(text, one, MajorityVoteEstimator.Answer::and));
         }
         return new MajorityVoteEstimator(right.length, new ArrayList<>(answers.values()))::correct;
     }

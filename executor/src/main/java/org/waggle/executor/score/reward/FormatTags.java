@@ -40,6 +40,11 @@ public record FormatTags(
     }
 
     @Override
+    public boolean readsReasoning() {
+        return true;
+    }
+
+    @Override
     public double verify(Problem problem, Completion completion) {
         String text = opened(completion) + completion.text();
         int end = 0;

@@ -1,6 +1,7 @@
 package org.waggle.executor.score.reward;
 
 import java.math.BigDecimal;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.MatchResult;
@@ -14,6 +15,8 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.message.Term;
 import org.waggle.common.spi.CompletionVerifier;
 import org.waggle.common.spi.Verifier.UnfinishedReasoning;
+import org.waggle.executor.score.reward.answer.AcceptedAnswers;
+import org.waggle.executor.score.reward.answer.FinalAnswer;
 
 /**
  * Compares the completion with the ground truth as numbers. Scores 1 within the tolerance, else 0 or, with partial
@@ -25,7 +28,7 @@ import org.waggle.common.spi.Verifier.UnfinishedReasoning;
  * continuous reward.
  *
  * <p>The score is 0 if no decimal number in the range of a double can be extracted, or if the last number is a
- * fraction. Commas may separate thousands. A minus after a letter, digit or closing parenthesis is not a sign, as in
+ * fraction. Commas or spaces may separate thousands. A minus after a letter, digit or closing parenthesis is not a sign, as in
  * {@code 10-12 days}.
  */
 @Doc("Compares the completion with the ground truth as decimal numbers. A completion without a number scores" + " 0.")
@@ -52,7 +55,10 @@ public record Numeric(
     private static final String SIGN = "(?:(?<![\\p{L}\\p{N})%])[+-])?";
 
     private static final Pattern NUMBER = Pattern.compile(SIGN
-            + "([1-9][0-9]{0,2}(,[0-9]{3})+(?![0-9])(\\.[0-9]*)?|[0-9]+\\.?[0-9]*|\\.[0-9]+)([eE][+-]?[0-9]{1,4})?");
+            + "([1-9][0-9]{0,2}([, ][0-9]{3})+(?![0-9])(\\.[0-9]*)?|[0-9]+\\.?[0-9]*|\\.[0-9]+)([eE][+-]?[0-9]{1,4})?");
+
+    /** A number up to its decimal comma, as in {@code 3,5}, but not in {@code 3,500} or {@code 3,5,7}. */
+    private static final Pattern DECIMAL_COMMA = Pattern.compile("(?<![0-9,.])([0-9]++),(?=[0-9]{1,2}(?!,?[0-9]))");
 
     /** A minus sign before a currency symbol. */
     private static final Pattern BEFORE_CURRENCY = Pattern.compile("(?<![\\p{L}\\p{N})%])-([$€£¥₹])(?=[0-9.])");
@@ -68,25 +74,27 @@ public record Numeric(
 
     @Override
     public void validate(Problem problem) {
-        AcceptedAnswers.of(problem.answer()).forEach(answer -> number(answer, problem));
+        groundTruths(problem);
     }
 
-    private static BigDecimal number(String answer, Problem problem) {
-        return parse(answer)
-                .orElseThrow(() -> RunException.input(
-                        "Invalid answer: '%s'%s (must be a decimal number: the reward numeric compares numbers)",
-                        answer, Term.OF_PROBLEM.of(problem.id())));
+    private static List<BigDecimal> groundTruths(Problem problem) {
+        return AcceptedAnswers.of(problem.answer()).stream()
+                .flatMap(answer -> FinalAnswer.readingsOfGroundTruth(answer).stream()
+                        .map(read -> parse(read)
+                                .orElseThrow(() -> RunException.input(
+                                        "Invalid answer: '%s'%s (must be a decimal number: the reward numeric compares numbers)",
+                                        answer, Term.OF_PROBLEM.of(problem.id())))))
+                .toList();
     }
 
     @Override
     public double verify(Problem problem, Completion completion) {
-        Optional<BigDecimal> guess = parse(reading == Reading.WHOLE ? completion.text() : last(completion.text()));
-        return AcceptedAnswers.of(problem.answer()).stream()
-                .map(answer -> number(answer, problem))
-                .mapToDouble(
-                        answer -> guess.map(number -> score(number, answer)).orElse(0.0))
+        List<BigDecimal> answers = groundTruths(problem);
+        return FinalAnswer.readings(FinalAnswer.of(completion)).stream()
+                .flatMap(text -> parse(reading == Reading.WHOLE ? text : last(text)).stream())
+                .flatMapToDouble(guess -> answers.stream().mapToDouble(answer -> score(guess, answer)))
                 .max()
-                .orElseThrow();
+                .orElse(0);
     }
 
     private double score(BigDecimal guess, BigDecimal answer) {
@@ -99,7 +107,8 @@ public record Numeric(
     }
 
     private static String last(String text) {
-        String signed = BEFORE_CURRENCY.matcher(withHyphens(text)).replaceAll("$1-");
+        String pointed = DECIMAL_COMMA.matcher(text).replaceAll("$1.");
+String signed = BEFORE_CURRENCY.matcher(pointed).replaceAll("$1-");
         return NUMBER.matcher(signed)
                 .results()
                 .reduce((earlier, later) -> later)
@@ -117,17 +126,11 @@ public record Numeric(
         return at > 0 && text.charAt(at - 1) == '/';
     }
 
-    private static Optional<BigDecimal> parse(String text) {
-        String number = withHyphens(text.strip());
+    private static Optional<BigDecimal> parse(String number) {
         if (!NUMBER.matcher(number).matches()) {
             return Optional.empty();
         }
-        BigDecimal value = new BigDecimal(number.replace(",", ""));
+        BigDecimal value = new BigDecimal(number.replaceAll("[, ]", ""));
         return Optional.of(value).filter(it -> Double.isFinite(it.doubleValue()));
-    }
-
-    /** Replaces Unicode minus signs and en dashes with ASCII hyphens. */
-    private static String withHyphens(String text) {
-        return text.replace('\u2212', '-').replace('\u2013', '-');
     }
 }

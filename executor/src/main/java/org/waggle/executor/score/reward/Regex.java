@@ -15,7 +15,8 @@ import org.waggle.common.spi.Verifier.UnfinishedReasoning;
  * Scores 1 if the completion matches a regular expression, else 0. Uses RE2, which takes linear time on any input but
  * has no backreferences or lookaround.
  */
-@Doc("Returns 1 if the completion matches a regular expression, else 0.")
+@Doc(
+        "Returns 1 if the completion matches a regular expression, else 0. Reasoning is left out, unless the pattern names one of its tags.")
 public record Regex(
         @Doc("Pattern in RE2 syntax. A leading (?s) lets '.' match newlines; (?i) ignores case.")
         String pattern,
@@ -25,6 +26,10 @@ public record Regex(
 
         @Default("zero") @Doc(UnfinishedReasoning.DOC) UnfinishedReasoning unfinishedReasoning)
         implements CompletionVerifier {
+    /** Matches the end of a reasoning tag, as a pattern writes it. */
+    private static final Pattern REASONING_TAG =
+            Pattern.compile("(?i)(?:think|thinking|reasoning|thought|channel)[)|\\\\]*[>\\]]");
+
     /** How much of the completion must match. */
     public enum Extent {
         WHOLE,
@@ -43,6 +48,11 @@ public record Regex(
     @Override
     public Set<String> neededColumns(Set<String> columns) {
         return Set.of();
+    }
+
+    @Override
+    public boolean readsReasoning() {
+        return REASONING_TAG.matcher(pattern).find();
     }
 
     @Override

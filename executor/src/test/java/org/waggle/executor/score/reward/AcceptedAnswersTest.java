@@ -13,6 +13,7 @@ import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.common.storage.Json;
 import org.waggle.executor.Examples;
+import org.waggle.executor.score.reward.answer.AcceptedAnswers;
 import org.waggle.executor.score.reward.math.MathAnswer;
 
 class AcceptedAnswersTest {

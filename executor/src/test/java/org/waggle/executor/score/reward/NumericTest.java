@@ -57,7 +57,6 @@ class NumericTest {
                 "2 2",
                 "1e999",
                 "9e9999",
-                "٢",
                 "2=2"
             })
     void whatIsNotOneNumberScoresZero(String text) {

@@ -10,7 +10,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.CompletionVerifier;
 import org.waggle.common.spi.Verifier.UnfinishedReasoning;
-import org.waggle.executor.score.reward.AnswerTag;
+import org.waggle.executor.score.reward.answer.AnswerTag;
 
 /**
  * Reproduces the scoring of nine reasoning-gym tasks ("Reasoning Gym", arXiv:2505.24760), including partial credit. A

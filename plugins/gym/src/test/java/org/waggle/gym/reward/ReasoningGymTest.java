@@ -12,8 +12,8 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.executor.Golden;
-import org.waggle.executor.score.reward.AnswerTag;
 import org.waggle.executor.score.reward.Judged;
+import org.waggle.executor.score.reward.answer.AnswerTag;
 
 class ReasoningGymTest {
     private static final ReasoningGym WHOLE = new ReasoningGym(false, UnfinishedReasoning.ZERO);

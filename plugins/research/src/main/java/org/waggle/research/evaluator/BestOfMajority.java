@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -13,7 +14,6 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.waggle.common.data.Auto;
 import org.waggle.common.data.Choice;
-import org.waggle.common.data.Completion;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.SamplingSettings;
@@ -63,9 +63,7 @@ public record BestOfMajority(
         @Default("1") @Doc("Minimum score of a correct answer.")
         double threshold,
 
-        @Default("\"(?s).+\"")
-        @Doc("RE2 regular expression that extracts the answer: the last non-empty match, or its first capture group.")
-        String answer,
+        @Default("''") @Doc(AnswerPattern.DOC) String answer,
 
         @Default("{}") @Doc("Sampling parameters. Temperature 0 is greedy decoding and requires samples: 1.")
         SamplingSettings sampling)
@@ -132,14 +130,14 @@ public record BestOfMajority(
     }
 
     private List<Answer> answers(ScoredGroup group) {
-        AnswerPattern pattern = new AnswerPattern(answer);
         double[] rewards = AtKEvaluator.scores(judge, group).values();
         double[] truth = AtKEvaluator.scores(channel, group).values();
-        List<Completion> completions = group.group().completions();
+        List<Optional<String>> given =
+                AnswerPattern.answers(answer, group.group().completions());
         Map<String, Answer> answers = new LinkedHashMap<>();
         for (int i = 0; i < truth.length; i++) {
             Answer one = new Answer(i, 1, rewards[i], truth[i] >= threshold);
-            pattern.last(completions.get(i).text()).ifPresent(text -> answers.merge(text, one, Answer::and));
+            given.get(i).ifPresent(text -> answers.merge(text, one, Answer::and));
         }
         return new ArrayList<>(answers.values());
     }

@@ -31,6 +31,11 @@ public record SingleAnswer(
     }
 
     @Override
+    public boolean readsReasoning() {
+        return true;
+    }
+
+    @Override
     public double verify(Problem problem, Completion completion) {
         String text = completion.text().strip();
         List<String> found =

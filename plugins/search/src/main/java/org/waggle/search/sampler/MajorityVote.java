@@ -21,9 +21,7 @@ import org.waggle.executor.score.evaluator.AnswerPattern;
 public record MajorityVote(
         @Default("8") @Doc(N) int n,
 
-        @Default("\"(?s).+\"")
-        @Doc("RE2 regular expression that extracts the answer: the last non-empty match, or its first capture group.")
-        String answer,
+        @Default("''") @Doc(AnswerPattern.DOC) String answer,
 
         @Default("{}") @Doc(SETTINGS) SamplingSettings settings)
         implements ChoosingSampler {
@@ -35,9 +33,7 @@ public record MajorityVote(
 
     @Override
     public int choose(Rollout rollout, int request, List<Completion> candidates) {
-        AnswerPattern pattern = new AnswerPattern(answer);
-        List<Optional<String>> answers =
-                candidates.stream().map(each -> pattern.last(each.text())).toList();
+        List<Optional<String>> answers = AnswerPattern.answers(answer, candidates);
         rollout.spent(request, "candidates_without_answer", (double)
                 answers.stream().filter(Optional::isEmpty).count());
         Map<String, Long> votes = answers.stream()

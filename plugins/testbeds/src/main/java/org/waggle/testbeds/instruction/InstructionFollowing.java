@@ -6,13 +6,11 @@ import org.waggle.common.data.Completion;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
-import org.waggle.common.data.Reasoning;
 import org.waggle.common.spi.CompletionVerifier;
 import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 
 /**
- * Scores the fraction of a problem's constraints that a completion satisfies. Surrounding whitespace and any reasoning
- * up to the last {@code </think>} are ignored.
+ * Scores the fraction of a problem's constraints that a completion satisfies. Surrounding whitespace is ignored.
  *
  * <p>Paper: the dense reward of Light-IF (arXiv:2508.03178). It weights constraints from 0.05 to 0.2 without explaining
  * the choice. Here the weights are equal and sum to 1.
@@ -33,7 +31,7 @@ public record InstructionFollowing(
 
     @Override
     public double verify(Problem problem, Completion completion) {
-        String reply = Reasoning.after(completion.text()).strip();
+        String reply = completion.text().strip();
         List<Constraint> constraints = Constraint.of(problem);
         if (reply.isEmpty()) {
             return 0;

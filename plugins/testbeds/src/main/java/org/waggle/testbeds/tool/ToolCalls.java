@@ -88,7 +88,7 @@ public record ToolCalls(
                         return 0;
                     }
                     double formed = form.verify(problem, needsOneBlock ? reply : inOneBlock(reply));
-                    return right.isEmpty() ? formed : share * formed + (1 - share) * credit(reply, right);
+                    return right.isEmpty() ? formed : share * formed + (1 - share) * credit(reply.reply(), right);
                 })
                 .toArray());
     }

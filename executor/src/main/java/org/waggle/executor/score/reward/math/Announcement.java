@@ -4,18 +4,10 @@ import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import java.util.List;
 import java.util.Optional;
+import org.waggle.executor.score.reward.answer.StatedAnswer;
 
 /** Extracts an answer introduced by an announcement, as in {@code The answer is 5, since …}. */
 final class Announcement {
-    private static final String ANSWER = "answer";
-
-    /** Matches announcements such as {@code answer is}, but not {@code To answer this, we add …}. */
-    private static final Pattern ANNOUNCED = Pattern.compile("(?is)^answers?(?:"
-            + "(?:\\s+(?:to|of|for)\\b[^.\\n]{0,100}?)?\\s+(?:is|are|(?:will|would|should|must) be|equals)\\b"
-            + "|[\\s*_]*[:=]|[*#_ ]*\\n)");
-
-    private static final Pattern FINAL = Pattern.compile("(?is)^answer[^.]{0,100}? is\\b");
-
     /** Matches the filler allowed between a phrase such as "the answer is" and the answer itself. */
     private static final Pattern DIRECT = Pattern.compile("(?i)[\\s:*_#\"'(]*"
             + "(?:(?:is|are|about|approximately|exactly|simply|just|equal to|therefore|thus|[a-z]\\s*=)[\\s:*_(]*)*");
@@ -29,13 +21,12 @@ final class Announcement {
     private static final int FARTHEST = 100;
 
     private static final int LONGEST = 150;
-    private static final int LIMIT = 50;
 
     private Announcement() {}
 
     /** Returns the first answer after the last phrase such as "the answer is". */
     static Optional<MathExpression> in(String text, List<Candidate> candidates) {
-        int end = last(text);
+        int end = StatedAnswer.endOfAnnouncement(text);
         return end < 0
                 ? Optional.empty()
                 : AnswerFinder.bare(line(text, end)).or(() -> following(text, end, candidates));
@@ -46,7 +37,7 @@ final class Announcement {
      * text.
      */
     static String words(String text) {
-        int end = last(text);
+        int end = StatedAnswer.endOfAnnouncement(text);
         String announced = end < 0 ? "" : line(text, end);
         return announced.isEmpty() ? Latex.withoutStop(text) : announced;
     }
@@ -55,42 +46,6 @@ final class Announcement {
     private static String line(String text, int from) {
         Matcher line = LINE.matcher(text.substring(from, Math.min(text.length(), from + 2 * LONGEST)));
         return line.find() ? line.group(1) : "";
-    }
-
-    /** Returns the end index of the last phrase such as "the answer is", or -1 if there is none. */
-    private static int last(String text) {
-        int from = text.length();
-        for (int i = 0; i < LIMIT; i++) {
-            from = lastAnswer(text, from - 1);
-            if (from < 0) {
-                return -1;
-            }
-            int end = announced(text, from);
-            if (end >= 0) {
-                return end;
-            }
-        }
-        return -1;
-    }
-
-    private static int lastAnswer(String text, int from) {
-        int at = from;
-        while (at >= 0 && !text.regionMatches(true, at, ANSWER, 0, ANSWER.length())) {
-            at--;
-        }
-        return at;
-    }
-
-    /** Returns the end index of the announcement that starts at {@code at}, or -1. */
-    private static int announced(String text, int at) {
-        String window = text.substring(at, Math.min(text.length(), at + LONGEST));
-        boolean isFinal = text.regionMatches(true, at - 6, "final ", 0, 6);
-        Matcher matcher = ANNOUNCED.matcher(window);
-        if (matcher.find()) {
-            return at + matcher.end();
-        }
-        Matcher finalAnswer = FINAL.matcher(window);
-        return isFinal && finalAnswer.find() ? at + finalAnswer.end() : -1;
     }
 
     /**

@@ -3,6 +3,7 @@ package org.waggle.executor.score.reward.math;
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import java.util.Optional;
+import org.waggle.executor.score.reward.answer.StatedAnswer;
 
 /**
  * Finds the letter that answers a multiple-choice question. Unlike a value, a letter may be followed by the choice's
@@ -10,7 +11,6 @@ import java.util.Optional;
  */
 final class ChoiceLetter {
     private static final Pattern LETTER = Pattern.compile("[A-J]|\\([A-J]\\)");
-    private static final Pattern BOX = Pattern.compile("\\\\boxed\\{((?:[^{}]|\\{(?:[^{}]|\\{[^{}]*})*})*)}");
     private static final Pattern MARKUP = Pattern.compile("\\\\(?:text|math)[a-z]*|\\\\[()\\[\\],; ]|[{}$~]|\\*\\*");
     private static final Pattern LEADING = Pattern.compile("(?s)\\s*\\(?([A-J])((?:[.):].*)?)\\s*");
     private static final Pattern ANNOUNCED = Pattern.compile("(?i:\\b(wrong |incorrect )?"
@@ -19,13 +19,19 @@ final class ChoiceLetter {
 
     /** What may follow a letter that is not an article, a pronoun or the start of a formula. */
     private static final Pattern ENDING = Pattern.compile("[ \\t\\r]*(?:$|\\n)|\\)|[.,;:!](?:\\s|$)"
-            + "| +(?:because\\b|since\\b|as\\b|which\\b|\\(|[–—]|- [A-Za-z]{2})");
+            + "| +(?:because\\b|since\\b|as\\b|which\\b|\\(|—|- [A-Za-z]{2}|[^\\x00-\\x7F])| *</?[a-z]+>");
+
+    /** A letter after a label on the last line, in a language whose words are unknown. */
+    private static final Pattern LABELLED =
+            Pattern.compile("(?:^|\\n)\\[?\\pL[\\pL\\pM ]{1,30}(?:\\]:?|:) *\\(?([A-J])\\)?\\.?\\s*$");
+
+    private static final Pattern DENYING = Pattern.compile("(?i)\\b(?:wrong|incorrect|not|option|choice)\\b");
 
     private static final String ALTERNATIVE = "(?i:or|maybe|perhaps|possibly|be|it is|it['’]s|choose|pick)";
 
     /** A second choice: listed, offered as an alternative, or labelled as in a copy of the question. */
     private static final Pattern ANOTHER =
-            Pattern.compile("^\\)?[\\s.,;/]*(?:and\\s+)?\\(?[A-J](?:[.,;)]|\\s*$| and| or)"
+            Pattern.compile("^\\)?[\\s.,;/]*(?:and\\s+)?\\(?[A-J](?:[.,;)]|\\s*(?:$|<)| and| or)"
                     + "|\\b" + ALTERNATIVE + "\\s+(?:option |choice )?\\(?[A-J]\\b"
                     + "|(?:^|[^t\\s]|[^o]t)\\s+\\(?[A-J][.):]\\s+\\S");
 
@@ -43,7 +49,7 @@ final class ChoiceLetter {
     static String narrowed(String text) {
         StringBuilder narrowed = new StringBuilder();
         int from = 0;
-        Matcher box = BOX.matcher(text);
+        Matcher box = StatedAnswer.BOX.matcher(text);
         while (box.find()) {
             Optional<String> letter = leading(plain(box.group(1)));
             if (letter.isPresent()) {
@@ -67,7 +73,7 @@ final class ChoiceLetter {
             end = announced.group(1) == null ? announced.end() : end;
         }
         if (end < 0) {
-            return leading(text);
+            return leading(text).or(() -> labelled(text));
         }
         String rest = text.substring(end).lines().findFirst().orElse("");
         return Optional.of(text.substring(end - 1, end))
@@ -79,6 +85,11 @@ final class ChoiceLetter {
         return start.matches() && ENDING.matcher(start.group(2)).lookingAt() && isAlone(start.group(2))
                 ? Optional.of(start.group(1))
                 : Optional.empty();
+    }
+
+    private static Optional<String> labelled(String text) {
+        Matcher line = LABELLED.matcher(text);
+        return line.find() && !DENYING.matcher(line.group()).find() ? Optional.of(line.group(1)) : Optional.empty();
     }
 
     private static boolean isAlone(String rest) {

@@ -1,6 +1,7 @@
 package org.waggle.executor.score.reward.math;
 
 import com.google.re2j.Pattern;
+import java.util.List;
 import java.util.Set;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Default;
@@ -8,7 +9,8 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
 import org.waggle.common.spi.CompletionVerifier;
 import org.waggle.common.spi.Verifier.UnfinishedReasoning;
-import org.waggle.executor.score.reward.AcceptedAnswers;
+import org.waggle.executor.score.reward.answer.AcceptedAnswers;
+import org.waggle.executor.score.reward.answer.FinalAnswer;
 
 /**
  * Scores 1 if the completion's final answer is mathematically equivalent to the ground truth, else 0. Supports numbers,
@@ -30,14 +32,15 @@ public record MathAnswer(
 
     @Override
     public double verify(Problem problem, Completion completion) {
-        String answer = AnswerFinder.answering(completion.text());
+        List<String> answers = FinalAnswer.readings(FinalAnswer.of(completion));
         boolean isRight = AcceptedAnswers.of(problem.answerFor("math")).stream()
-                .anyMatch(reference -> matches(AnswerFinder.answering(reference), answer));
+                .flatMap(accepted -> FinalAnswer.readingsOfGroundTruth(accepted).stream())
+                .anyMatch(reference -> answers.stream().anyMatch(answer -> matches(reference, answer)));
         return isRight ? 1 : 0;
     }
 
     private static boolean matches(String reference, String text) {
-        String answer = ChoiceLetter.is(reference) ? ChoiceLetter.narrowed(AnswerFinder.end(text)) : text;
+        String answer = ChoiceLetter.is(reference) ? ChoiceLetter.narrowed(text) : text;
         return isVerbatim(reference, answer)
                 || (!areTurned(reference, answer)
                         && Equivalence.agree(AnswerFinder.find(reference), AnswerFinder.find(answer)));

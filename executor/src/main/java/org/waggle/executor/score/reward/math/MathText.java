@@ -2,7 +2,8 @@ package org.waggle.executor.score.reward.math;
 
 import java.util.List;
 import java.util.stream.Collectors;
-import org.waggle.executor.score.reward.AcceptedAnswers;
+import org.waggle.executor.score.reward.answer.AcceptedAnswers;
+import org.waggle.executor.score.reward.answer.FinalAnswer;
 import org.waggle.executor.score.reward.math.MathExpression.Call;
 import org.waggle.executor.score.reward.math.MathExpression.Items;
 import org.waggle.executor.score.reward.math.MathExpression.Literal;
@@ -18,7 +19,7 @@ public final class MathText {
     /** Returns the final answer in a ground truth; several accepted answers are joined by "or". */
     public static String ofGroundTruth(String groundTruth) {
         return AcceptedAnswers.of(groundTruth).stream()
-                .map(reference -> of(AnswerFinder.find(AnswerFinder.answering(reference))))
+                .map(reference -> of(AnswerFinder.find(FinalAnswer.normalized(FinalAnswer.ofGroundTruth(reference)))))
                 .collect(Collectors.joining(" or "));
     }
 

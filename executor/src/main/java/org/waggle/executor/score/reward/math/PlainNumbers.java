@@ -130,9 +130,7 @@ final class PlainNumbers {
     private boolean isApart(int start) {
         char before = text.charAt(start - 1);
         boolean isHyphen = before == '-' && start > 1 && Character.isLetter(text.charAt(start - 2));
-        boolean isPart = isHyphen
-                || (Character.isLetterOrDigit(before) && !Character.isIdeographic(before))
-                || "_^./{}±√".indexOf(before) >= 0;
+        boolean isPart = isHyphen || Character.isLetterOrDigit(before) || "_^./{}±√".indexOf(before) >= 0;
         return !isPart
                 || text.charAt(start) == '$'
                 || CURRENCY.matcher(text.substring(Math.max(0, start - 5), start))

@@ -4,7 +4,7 @@ import com.google.re2j.Pattern;
 
 /** Distinguishes natural language from products of variables. */
 final class Prose {
-    private static final Pattern WORDS = Pattern.compile("[A-Za-z]{3,}|\\p{Han}"
+    private static final Pattern WORDS = Pattern.compile("[A-Za-z]{3,}|[^\\PL\\p{Latin}\\p{Greek}\\p{Common}]"
             + "|(?i)(?:^|[^A-Za-z])(?:is|it|of|to|in|no|we|he|so|or|an|at|as|by|on|if|my|up|us|do|be|me"
             + "|cm|mm|km|kg|mg|ml|ft|oz|lb|mi|hr|am|pm)(?:[^A-Za-z]|$)");
 

@@ -1,9 +1,9 @@
 package org.waggle.executor.score.reward.math;
 
-import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import java.math.BigDecimal;
 import java.util.Locale;
+import org.waggle.executor.score.reward.answer.SpelledScales;
 import org.waggle.executor.score.reward.math.MathExpression.Call;
 import org.waggle.executor.score.reward.math.MathExpression.Literal;
 
@@ -15,7 +15,6 @@ final class Suffix {
     private static final Pattern CLOSING =
             Pattern.compile("^(?:\\s|[$*~]|\\\\[)\\], ,;:!]|\\\\(?:text|textbf|mathrm|mbox)\\{)*");
     private static final Pattern PERCENT = Pattern.compile("^(?:\\\\?%|[Pp]er ?cent|[Pp]ct\\b)");
-    private static final Pattern SCALE = Pattern.compile("(?i)^(" + SpelledScales.WORDS + ")(?:[^A-Za-z-]|$)");
 
     private Suffix() {}
 
@@ -26,8 +25,8 @@ final class Suffix {
         if (PERCENT.matcher(after).find()) {
             return Call.of("%", value);
         }
-        Matcher scale = SCALE.matcher(after);
-        return scale.find() ? scaled(value, SpelledScales.zeros(scale.group(1))) : Units.applied(value, after);
+        int zeros = SpelledScales.zerosAt(after);
+        return zeros > 0 ? scaled(value, zeros) : Units.applied(value, after);
     }
 
     /**

@@ -156,7 +156,8 @@ final class ValueParser {
             return PlainNumbers.first(text).orElseThrow(MathTokenStream::unreadable);
         }
         String choice = text.replaceFirst("^\\(([A-Za-z])\\)$", "$1");
-        return choice.length() == 1 && !UNITS.contains(choice) ? new Symbol(choice) : new Words(choice);
+        boolean isVariable = choice.length() == 1 && !UNITS.contains(choice) && !Prose.isIn(choice);
+        return isVariable ? new Symbol(choice) : new Words(choice);
     }
 
     private MathExpression set() {

@@ -17,9 +17,8 @@ class AnswerFinderTest {
     @CsvSource(delimiter = '~', textBlock = """
             35 ~ 30 ~ 'try \\boxed{30}, no.\n</think>\n\nThe total is **35**.'
             35 ~ 30 ~ <think>\\boxed{30}?</think> <answer>35</answer>
-            30 ~ 35 ~ <think>It isn't 35, so \\boxed{30}</think>
             """)
-    void whatIsThoughtIsNoAnswerUnlessNothingElseIsSaid(String right, String wrong, String answer) {
+    void whatIsThoughtIsNoAnswer(String right, String wrong, String answer) {
         assertThat(score(right, answer)).isEqualTo(1);
         assertThat(score(wrong, answer)).isZero();
     }

@@ -1,9 +1,11 @@
-package org.waggle.executor.score.reward.math;
+package org.waggle.executor.score.reward.answer;
 
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Normalizes number formats to digits with a decimal point, and at most commas as thousands separators. */
 final class WrittenNumbers {
@@ -20,8 +22,6 @@ final class WrittenNumbers {
     /** Scientific notation such as {@code 6 x 10^5}. */
     private static final Pattern POWER_OF_TEN = Pattern.compile("([0-9]) ?[xX] ?(10\\^)");
 
-    private static final Pattern SPACE = Pattern.compile("[\\x{00A0}\\x{2009}\\x{202F}]");
-
     /**
      * Matches other styles of digit grouping: {@code 1.200,50}, {@code 1.250.000}, {@code 1_250}, {@code 1'250}, and
      * India's {@code ₹1,00,000}.
@@ -36,19 +36,35 @@ final class WrittenNumbers {
     private static final Pattern DOLLARS_AND_CENTS =
             Pattern.compile("(?i)(?:\\$([0-9][0-9,]*)|([0-9][0-9,]*) dollars?),? and ([0-9]{1,2}) cents?\\b");
 
+    /** Money has at most two decimals, so this point separates thousands. */
+    private static final Pattern ROUND_PRICE =
+            Pattern.compile("(?i)\\b([1-9][0-9]{0,2})\\.000( ?(?:€|eur|d[oó]ll?ar))");
+
+    /** A number whose point may separate thousands, as in {@code 70.000}. */
+    static final Pattern POINTED = Pattern.compile("(^|[^0-9.,])([1-9][0-9]{0,2})\\.([0-9]{3})\\b");
+
+    /** Such a number with a trailing zero, which a decimal would not need. */
+    static final Pattern POINTED_AND_ROUND = Pattern.compile("^()([1-9][0-9]{0,2})\\.([0-9]{2}0)$");
+
     private WrittenNumbers() {}
 
-    /** Returns the text with its numbers normalized. */
+    /** Returns a text, followed by its reading with thousands in place of decimals if that differs. */
+    static List<String> readings(String text, Pattern pointed) {
+        return Stream.of(text, pointed.matcher(text).replaceAll("$1$2$3"))
+                .distinct()
+                .toList();
+    }
+
+    /** Normalizes the numbers in a result of {@link Characters#inAscii}. */
     static String inDigits(String text) {
-        String plain = POWER_OF_TEN
-                .matcher(powers(text.replace('\u2212', '-').replace('\u2013', '-')))
-                .replaceAll("$1*$2");
+        String plain = POWER_OF_TEN.matcher(powers(text)).replaceAll("$1*$2");
         for (Map.Entry<String, String> fraction : FRACTIONS.entrySet()) {
             plain = plain.replace(fraction.getKey(), fraction.getValue());
         }
-        String spaced = SPACE.matcher(CALCULATOR.matcher(plain).replaceAll("")).replaceAll(" ");
+        String bare =
+                ROUND_PRICE.matcher(CALCULATOR.matcher(plain).replaceAll("")).replaceAll("$1,000$2");
         return SpelledScales.inDigits(
-                DECIMAL_COMMA.matcher(inDollars(ungrouped(spaced))).replaceAll("$1.$2$3"));
+                DECIMAL_COMMA.matcher(inDollars(ungrouped(bare))).replaceAll("$1.$2$3"));
     }
 
     private static String powers(String text) {

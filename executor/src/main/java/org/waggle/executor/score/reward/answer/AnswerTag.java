@@ -1,4 +1,4 @@
-package org.waggle.executor.score.reward;
+package org.waggle.executor.score.reward.answer;
 
 import java.util.Optional;
 

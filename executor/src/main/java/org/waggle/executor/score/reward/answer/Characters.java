@@ -1,0 +1,50 @@
+package org.waggle.executor.score.reward.answer;
+
+import java.text.Normalizer;
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/** Writes the digits, signs and punctuation of every script in ASCII. */
+public final class Characters {
+    /** A regular expression for a letter that no formula uses, or for a mark on it. */
+    public static final String FOREIGN = "[\\p{L}\\p{M}&&[^\\p{IsLatin}\\p{IsGreek}\\p{IsCommon}\\p{IsInherited}]]";
+
+    /** Punctuation that includes the space after it, unless it stands between full-width digits as in {@code １，０００}. */
+    private static final Pattern WIDE = Pattern.compile("(?:[。、；]|(?<=\\D)．|(?<![０-９])，|，(?![０-９])) ?");
+
+    private static final String SIGNS = "\u2212\u2013\u3000\u00A0\u2009\u202F。、【】「」।۔،؛٫٬٪’";
+    private static final String IN_ASCII = "--    .,[]\"\"..,;.,%'";
+    private static final int FULL_WIDTH = '！' - '!';
+
+    /** A text of only a mark keeps it, or an empty completion would equal it. */
+    private static final Pattern FINAL_MARK = Pattern.compile("(?<=\\S) ?[.!,;]\\z");
+
+    private Characters() {}
+
+    /** Returns the text with such characters replaced. Letters stay, as do powers and fractions such as ² and ½. */
+    public static String inAscii(String text) {
+        String spaced = WIDE.matcher(Normalizer.normalize(text, Normalizer.Form.NFC))
+                .replaceAll(mark -> mark.group().strip() + " ");
+        int[] points = spaced.codePoints().map(Characters::inAscii).toArray();
+        return new String(points, 0, points.length);
+    }
+
+    private static int inAscii(int point) {
+        if (SIGNS.indexOf(point) >= 0) {
+            return IN_ASCII.charAt(SIGNS.indexOf(point));
+        }
+        if (Character.isDigit(point)) {
+            return '0' + Character.digit(point, 10);
+        }
+        return point >= '！' && point <= '～' ? point - FULL_WIDTH : point;
+    }
+
+    /**
+     * As {@link #inAscii(String)}, and also without letter case, surrounding whitespace and a final punctuation mark.
+     */
+    public static String folded(String text) {
+        return FINAL_MARK
+                .matcher(inAscii(text).strip().toLowerCase(Locale.ROOT))
+                .replaceFirst("");
+    }
+}
