@@ -14,7 +14,6 @@ import org.waggle.executor.prompt.task.DataFormat;
  * of a Python file is not opened, but parsed as a YAML string, as in a recipe.
  */
 public record YamlArgument(String argument) {
-
     /**
      * Parses the argument, or the file that it names.
      *

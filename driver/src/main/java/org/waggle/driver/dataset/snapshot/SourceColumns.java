@@ -16,7 +16,6 @@ import org.waggle.executor.text.tokenizer.ReservedExtra;
  * @param typed the CSV columns whose cells are all numbers or booleans
  */
 public record SourceColumns(List<String> names, List<String> typed) implements Serializable {
-
     Problem completed(Problem problem) {
         if (!(ReservedExtra.json(problem, ReservedExtra.COLUMNS) instanceof ObjectNode columns)) {
             return problem;

@@ -28,7 +28,6 @@ record RowReport(
      * @param examined the row as one of {@link ValidatedRows}
      */
     void add(JsonNode row, JsonNode preview, Row examined, PartitionSurvey survey, Supplier<Row> place) {
-
         Problem problem = ValidatedRows.problem(examined);
         DataRules rules = DataRules.of(settings, required, model);
         Map<RowHint, String> texts = new EnumMap<>(RowHint.class);

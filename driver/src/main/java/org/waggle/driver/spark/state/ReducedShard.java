@@ -16,7 +16,6 @@ import org.waggle.executor.engine.optimizer.ShardLoops;
  * @param partial the shard's summary for the driver
  */
 public record ReducedShard(GradientValues held, Partial partial, StateVersion version) implements Serializable {
-
     /**
      * A shard's summary for the driver.
      *

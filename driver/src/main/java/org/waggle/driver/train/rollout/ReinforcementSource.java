@@ -35,7 +35,6 @@ import org.waggle.executor.score.ScoreWorker;
 public record ReinforcementSource(
         RolloutPhase phase, RunContext context, Rollouts rollouts, SampleStore store, Exchange exchange)
         implements ExperienceSource {
-
     @Override
     public Experience collect(Step step, Policies policies, ComponentStates states) {
         NodeDecisions decisions = decisions(step, states);

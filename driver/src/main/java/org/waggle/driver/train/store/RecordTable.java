@@ -18,7 +18,6 @@ import org.waggle.common.storage.Storage;
  * @param root the table's folder
  */
 public record RecordTable(Storage storage, Path root) {
-
     /** Writes the rows of a step, which are of one type. An empty step has no partition. */
     public void write(int step, List<? extends Record> rows) {
         if (rows.isEmpty()) {

@@ -19,7 +19,6 @@ import org.waggle.driver.train.swarm.OfferStage.Offered;
 
 /** Peers that are nodes of the same run. They exchange each round's groups through a Spark shuffle. */
 record LocalPeers(RunContext context) implements Peers {
-
     @Override
     public JavaRDD<Offered> offers(NodeDecisions decisions, Sharing sharing, Scored drawn) {
         return new OfferStage(context)

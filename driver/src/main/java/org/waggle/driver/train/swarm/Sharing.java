@@ -12,7 +12,6 @@ import org.waggle.executor.swarm.OffPolicy;
  * gradients or token ids are exchanged. The number of local groups, the paper's I, is a phase's {@code problems}.
  */
 interface Sharing extends Exchange.Opener {
-
     /** Returns the strategy that selects which offered groups to train on. */
     @Default("uniform")
     @Doc("Strategy for sampling external groups.")

@@ -32,7 +32,6 @@ public record JsonSchemaMatch(
 
         @Default("zero") @Doc(UnfinishedReasoning.DOC) UnfinishedReasoning unfinishedReasoning)
         implements CompletionVerifier {
-
     /** Compiled schemas, cached per JVM. */
     private static final Map<String, JsonSchema> COMPILED = new ConcurrentHashMap<>();
 

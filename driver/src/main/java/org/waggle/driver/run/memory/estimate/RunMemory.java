@@ -31,7 +31,6 @@ import org.waggle.executor.model.policy.ModelSpec;
  * @param gpus the GPUs of one process that the estimate assumes
  */
 public record RunMemory(Recipe recipe, List<Loaded> parts, ProcessGpus gpus, Optional<Extent> reused) {
-
     /**
      * The models of one of the recipe's parts.
      *
