@@ -28,8 +28,8 @@ import org.waggle.executor.score.reward.answer.FinalAnswer;
  * continuous reward.
  *
  * <p>The score is 0 if no decimal number in the range of a double can be extracted, or if the last number is a
- * fraction. Commas or spaces may separate thousands. A minus after a letter, digit or closing parenthesis is not a sign, as in
- * {@code 10-12 days}.
+ * fraction. Commas or spaces may separate thousands. A minus after a letter, digit or closing parenthesis is not a
+ * sign, as in {@code 10-12 days}.
  */
 @Doc("Compares the completion with the ground truth as decimal numbers. A completion without a number scores" + " 0.")
 public record Numeric(
@@ -108,7 +108,7 @@ public record Numeric(
 
     private static String last(String text) {
         String pointed = DECIMAL_COMMA.matcher(text).replaceAll("$1.");
-String signed = BEFORE_CURRENCY.matcher(pointed).replaceAll("$1-");
+        String signed = BEFORE_CURRENCY.matcher(pointed).replaceAll("$1-");
         return NUMBER.matcher(signed)
                 .results()
                 .reduce((earlier, later) -> later)

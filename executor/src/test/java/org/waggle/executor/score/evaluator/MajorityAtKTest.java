@@ -77,7 +77,9 @@ class MajorityAtKTest {
 
     @Test
     void withoutAnExpressionEqualFinalAnswersVoteTogether() {
-        String[] texts = {"It is 3", "It is 3", "<think>3</think>So 4/2", "\\boxed{2.0}, as 4 > 2", "答案是2", "<think>3", "<think>3"};
+        String[] texts = {
+            "It is 3", "It is 3", "<think>3</think>So 4/2", "\\boxed{2.0}, as 4 > 2", "答案是2", "<think>3", "<think>3"
+        };
         assertThat(measure(evaluator(7, "", 7), texts).get("maj@7")).isEqualTo(1);
         assertThat(measure(evaluator(7, "(?s).+", 7), texts).get("maj@7")).isZero();
     }

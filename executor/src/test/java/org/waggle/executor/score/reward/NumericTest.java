@@ -44,21 +44,7 @@ class NumericTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {
-                "",
-                "-",
-                ".",
-                "two",
-                "NaN",
-                "Infinity",
-                "0x2",
-                "2d",
-                "1,000",
-                "2 2",
-                "1e999",
-                "9e9999",
-                "2=2"
-            })
+            strings = {"", "-", ".", "two", "NaN", "Infinity", "0x2", "2d", "1,000", "2 2", "1e999", "9e9999", "2=2"})
     void whatIsNotOneNumberScoresZero(String text) {
         assertThat(score(PARTIAL, "2", text)).isZero();
         assertThat(score(STRICT, "2", text)).isZero();

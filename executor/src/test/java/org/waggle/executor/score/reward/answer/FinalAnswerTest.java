@@ -57,8 +57,12 @@ class FinalAnswerTest {
             })
     void everyVerifierReadsTheReplyAndNotTheReasoning(String form) {
         for (CompletionReward reward : ALL) {
-            assertThat(score(reward, form.formatted("9", "10"))).as("%s", reward).isEqualTo(1);
-            assertThat(score(reward, form.formatted("10", "9"))).as("%s", reward).isZero();
+            assertThat(score(reward, form.formatted("9", "10")))
+                    .as("%s", reward)
+                    .isEqualTo(1);
+            assertThat(score(reward, form.formatted("10", "9")))
+                    .as("%s", reward)
+                    .isZero();
             assertThat(score(reward, form.formatted("10", ""))).as("%s", reward).isZero();
         }
     }
@@ -95,7 +99,8 @@ class FinalAnswerTest {
             0 ~ 我们先算出10
             """)
     void aCompletionThatWasCutOffIsPaidOnlyForAnAnswerThatItStated(double expected, String text) {
-        assertThat(OF_NUMBERS).allSatisfy(reward -> assertThat(score(reward, cut(text))).isEqualTo(expected));
+        assertThat(OF_NUMBERS)
+                .allSatisfy(reward -> assertThat(score(reward, cut(text))).isEqualTo(expected));
     }
 
     @ParameterizedTest

@@ -118,14 +118,16 @@ class OtherLanguagesTest {
 
     @Test
     void theScriptOfItsDigitsChangesNoScoreOfAnyText() {
-        List<String> parts = List.of(
-                "7", "12", "000", ".", ",", " ", "\n", "-", "/", "=", "$", "}", "\\boxed{", "\\text{", "B", "万", "千克", "或",
-                "答案", "是", "不是", "。", "：", " oder ", " million", "Antwort", " ist ", "answer is ", "😀", "\ud83d");
+        String[] parts = ("7|12|000|.|,| |\n|-|/|=|$|}|\\boxed{|\\text{|B|万|千克|或|答案|是|不是|。|：| oder | million"
+                        + "|Antwort| ist |answer is |😀|\ud83d")
+                .split("\\|");
         SplittableRandom random = new SplittableRandom(1);
         double credit = 0;
         for (int i = 0; i < 2000; i++) {
             StringBuilder text = new StringBuilder();
-            random.ints(random.nextInt(9), 0, parts.size()).mapToObj(parts::get).forEach(text::append);
+            random.ints(random.nextInt(9), 0, parts.length)
+                    .mapToObj(part -> parts[part])
+                    .forEach(text::append);
             String bengali = text.toString().replace('7', '৭').replace('0', '০');
             for (CompletionReward reward : List.of(MATH, NUMERIC)) {
                 double score = score(reward, "7", text.toString());
