@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.apache.hadoop.util.ShutdownHookManager;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.failure.FailureKind;
@@ -56,7 +57,8 @@ public final class InstallGpuCommand implements Runnable {
     public void run() {
         CudaBuild build = build();
         GpuCache cache = GpuCache.current();
-        try (Staging staging = Staging.in(cache, System.out::println)) {
+        Consumer<String> progress = System.out::println;
+        try (Staging staging = Staging.in(cache, progress)) {
             Runnable hook = () -> stop(staging);
             ShutdownHookManager.get().addShutdownHook(hook, 0);
             try {

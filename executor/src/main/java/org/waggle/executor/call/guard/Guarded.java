@@ -10,7 +10,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -76,10 +75,10 @@ public record Guarded<C extends Component>(String name, C component, int timeout
      * @throws RunException if the component throws, returns null, or times out for any input
      */
     public <A, R> List<R> callEach(List<A> things, Function<A, String> about, BiFunction<? super C, A, R> invocation) {
-        AtomicReference<Turn> turn = new AtomicReference<>(new Turn(0, System.nanoTime()));
+        Turn turn = new Turn();
         Future<List<R>> answers = Bystander.call(() -> IntStream.range(0, things.size())
                 .mapToObj(i -> {
-                    turn.set(new Turn(i, System.nanoTime()));
+                    turn.begins(i);
                     TimeLeft.begins(Duration.ofSeconds(timeoutSeconds));
                     A thing = things.get(i);
                     return callWithoutTimeout(about.apply(thing), it -> invocation.apply(it, thing));
@@ -88,12 +87,12 @@ public record Guarded<C extends Component>(String name, C component, int timeout
         try {
             return waited(answers, turn);
         } catch (TimeoutException e) {
-            String slow = about.apply(things.get(turn.get().index()));
+            String slow = about.apply(things.get(turn.index()));
             answers.cancel(true);
             throw RunException.input(
                     "Cannot continue: %s timed out after %d s (%s; %s)", name, timeoutSeconds, limit, slow);
         } catch (ExecutionException e) {
-            throw blamed(about.apply(things.get(turn.get().index())), e.getCause() == null ? e : e.getCause());
+            throw blamed(about.apply(things.get(turn.index())), e.getCause() == null ? e : e.getCause());
         } catch (InterruptedException e) {
             answers.cancel(true);
             throw RunException.interrupted(
@@ -102,14 +101,14 @@ public record Guarded<C extends Component>(String name, C component, int timeout
     }
 
     /** Waits for all results, unless a single call times out. */
-    private <R> R waited(Future<R> answers, AtomicReference<Turn> turn)
+    private <R> R waited(Future<R> answers, Turn turn)
             throws ExecutionException, InterruptedException, TimeoutException {
         while (true) {
-            Duration left = Duration.ofSeconds(timeoutSeconds).minus(turn.get().elapsed());
+            Duration left = Duration.ofSeconds(timeoutSeconds).minus(turn.elapsed());
             try {
                 return answers.get(left.toNanos(), TimeUnit.NANOSECONDS);
             } catch (TimeoutException e) {
-                if (turn.get().elapsed().toSeconds() >= timeoutSeconds) {
+                if (turn.elapsed().toSeconds() >= timeoutSeconds) {
                     throw e;
                 }
             }
@@ -160,10 +159,24 @@ public record Guarded<C extends Component>(String name, C component, int timeout
     }
 
     /** The index and start time of the current call, written by the calling thread and read by the waiting one. */
-    private record Turn(int index, long began) {
+    private static final class Turn {
+        private volatile Call call = new Call(0, System.nanoTime());
+
+        private record Call(int index, long began) {}
+
+        /** Records the start of a call. */
+        void begins(int index) {
+            call = new Call(index, System.nanoTime());
+        }
+
+        /** Returns the zero-based index of the current call. */
+        int index() {
+            return call.index;
+        }
+
         /** Returns the current call's elapsed time. */
         Duration elapsed() {
-            return Duration.ofNanos(System.nanoTime() - began);
+            return Duration.ofNanos(System.nanoTime() - call.began);
         }
     }
 

@@ -60,7 +60,7 @@ public record DivergenceStage(RunContext context, PhaseRecipe phase, Policies po
     /** Evaluates the first {@code examples} held-out prompts of a task, and returns the {@link #METRICS}, [nodes]. */
     public List<SortedMap<String, Measurement>> run(Task task, long examples) {
         HeldOutSampling sampling = new HeldOutSampling(context);
-        List<RolloutRequest> requests = sampling.requests(1, Math.toIntExact(examples), 1);
+        List<RolloutRequest> requests = sampling.requests(1, examples, 1);
         List<Measured> all = sampling.run(worker(task), requests, policies, comparison(), DivergenceStage::collect);
         return context.each(node -> means(all.stream()
                 .filter(each -> each.id().node() == node && each.tokens() > 0)
