@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.logging.log4j.Level;
 import org.apache.logging.log4j.LogManager;
@@ -51,7 +50,6 @@ class ActivationReuseIT {
     @Test
     @Tag("faults")
     void executorsTrainTheGroupsThatTheySampled(@TempDir Path folder) throws IOException {
-        Files.createDirectories(Path.of(Objects.requireNonNull(System.getenv("SPARK_HOME")), "jars"));
         String recipe =
                 Waggle.recipe(folder, "tiny.yaml", "epochs: 2\n    mini-batches: 2", "epochs: 1\n    mini-batches: 1");
         List<String> command = List.of("train", recipe, "--set=engine.lanes=2", "--set=engine.rollout-lanes=2");

@@ -3,11 +3,9 @@ package org.waggle.integration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.apache.spark.sql.SparkSession;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -92,7 +90,6 @@ class BitIdenticalRunIT {
     @Test
     @Tag("faults")
     void anExecutorThatDiesChangesNothing() throws IOException {
-        Files.createDirectories(Path.of(Objects.requireNonNull(System.getenv("SPARK_HOME")), "jars"));
         Path faults = folder.resolve("executor-faults");
         Faults.plant(faults, "reward", Faults.Kind.THROW);
         Faults.plant(faults, "gradient-5", Faults.Kind.HALT);

@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -16,6 +17,15 @@ import java.util.stream.Stream;
 final class ChildJvms {
     private static final Path LAUNCHER = Path.of("../.waggle").toAbsolutePath().normalize();
     private static final Path ARCHIVE = LAUNCHER.resolve("classes.jsa");
+
+    static {
+        // A worker starts no executor without this folder, although the class path comes from here.
+        try {
+            Files.createDirectories(Path.of(Objects.requireNonNull(System.getenv("SPARK_HOME")), "jars"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
 
     private ChildJvms() {}
 

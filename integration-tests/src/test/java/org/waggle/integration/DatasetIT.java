@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -101,8 +100,6 @@ class DatasetIT {
     void executorsOfTheirOwnReadTheSnapshot() throws IOException {
         String recipe = recipe("jsonl", "prompt: q, answer: a", "");
         data("sums.jsonl", sums("{\"q\": \"%d+%d=\", \"a\": %d}"));
-
-        Files.createDirectories(Path.of(Objects.requireNonNull(System.getenv("SPARK_HOME")), "jars"));
 
         String text = done(Waggle.spark(
                 "local-cluster[2,1,1024]",

@@ -3,11 +3,9 @@ package org.waggle.integration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,7 +20,6 @@ class EncryptedClusterIT {
 
     @Test
     void theChartsSettingsChangeNothingOfTheResult(@TempDir Path folder) throws IOException {
-        Files.createDirectories(Path.of(Objects.requireNonNull(System.getenv("SPARK_HOME")), "jars"));
         String recipe = Waggle.tiny(folder);
         RunFiles expected = TinyRun.copyTo(folder.resolve("plain"));
 

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -108,7 +107,6 @@ class FailedRunIT {
         String inSecondTrial = "assert not pathlib.Path('%s').exists(); return [1e6] * len(completion_ids)"
                 .formatted(run.root().resolve("trials/trial-2"));
         assertThat(train(run, 2, inSecondTrial, options).err()).contains("AssertionError");
-        Files.createDirectories(Path.of(Objects.requireNonNull(System.getenv("SPARK_HOME")), "jars"));
 
         Waggle.Outcome resumed =
                 Waggle.spark("local-cluster[2,1,1024]", "train", "--resume=" + run.root(), "--reward=" + fixed());

@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -95,8 +94,6 @@ class HubModelsIT {
     @Test
     @Tag("faults")
     void executorsReadTheModelsInTheDriversCache() throws IOException {
-        Files.createDirectories(Path.of(Objects.requireNonNull(System.getenv("SPARK_HOME")), "jars"));
-
         assertThat(trained("local-cluster[1,1,1024]").rollouts())
                 .isNotEmpty()
                 .noneMatch(row -> row.contains("Cannot read acme"));

@@ -3,11 +3,9 @@ package org.waggle.integration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.spark.scheduler.ExecutorCacheTaskLocation;
 import org.apache.spark.scheduler.SparkListener;
@@ -28,7 +26,6 @@ class LongClusterRunIT {
 
     @Test
     void theDriverAndTheExecutorsAreSteadyAndUpdatesPreferTheirShardsExecutor() throws IOException {
-        Files.createDirectories(Path.of(Objects.requireNonNull(System.getenv("SPARK_HOME")), "jars"));
         Path run = folder.resolve("run");
         UpdateTasks updates = new UpdateTasks();
         SparkSession spark = LongRun.session(

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -78,7 +77,6 @@ class OwnJarIT {
                 "likeness:\n    type: own-witness\n    folder: %s".formatted(witnesses));
         ManualArchitecture neox = ManualArchitecture.build(folder);
         neox.useIn(Path.of(recipe));
-        Files.createDirectories(Path.of(Objects.requireNonNull(System.getenv("SPARK_HOME")), "jars"));
         List<String> command = List.of(
                 "train",
                 recipe,

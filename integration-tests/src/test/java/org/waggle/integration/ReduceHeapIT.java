@@ -53,7 +53,6 @@ class ReduceHeapIT {
                 IN_ONE_PROCESS.put(width, train(width, local));
             }
         }
-        Files.createDirectories(Path.of(Objects.requireNonNull(System.getenv("SPARK_HOME")), "jars"));
         Map<String, String> settings = Map.of(
                 "spark.executor.extraJavaOptions", String.join(" ", ChildJvms.options()),
                 "spark.executor.extraClassPath", ChildJvms.classPath(),

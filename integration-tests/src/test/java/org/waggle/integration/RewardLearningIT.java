@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -68,7 +67,6 @@ class RewardLearningIT {
     @Test
     @Tag("faults")
     void executorsResumeBothPhasesToTheSameBits() throws IOException {
-        Files.createDirectories(Path.of(Objects.requireNonNull(System.getenv("SPARK_HOME")), "jars"));
         RunFiles cut = runs.trained("cut");
         for (int finished : List.of(5, 1)) {
             for (int step = LAST; step > finished; step--) {

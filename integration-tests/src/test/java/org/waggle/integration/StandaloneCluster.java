@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -71,7 +70,6 @@ final class StandaloneCluster implements AutoCloseable {
 
     private static StandaloneCluster start(Path folder, int workers, int cores, Map<String, String> settings)
             throws IOException, InterruptedException {
-        Files.createDirectories(Path.of(Objects.requireNonNull(System.getenv("SPARK_HOME")), "jars"));
         StandaloneCluster cluster = new StandaloneCluster(folder, Program.freePort(), cores, settings);
         try {
             cluster.launch("master", "org.apache.spark.deploy.master.Master", Map.of(), cluster.masterArguments());

@@ -3,10 +3,8 @@ package org.waggle.integration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,7 +45,6 @@ class TuningFaultsIT {
     void separateExecutorsDropTheSameTrialsAndReachTheSameWeights() throws IOException {
         String tune = "--tune={learning-rate: [1e30, 1e-3, 3e-3]}";
         runs().trained("expected", tune);
-        Files.createDirectories(Path.of(Objects.requireNonNull(System.getenv("SPARK_HOME")), "jars"));
 
         Waggle.Outcome outcome = Waggle.spark("local-cluster[2,1,1024]", runs().command("run", tune));
 
