@@ -16,7 +16,8 @@ public final class SpelledScales {
     private static final String CLOSING = "(?<closing>\\$\\$?|\\\\\\)|\\*\\*|)";
     private static final String SPACE = "(?:\\s|~|\\\\[ ,;:!]){0,20}+";
     private static final String OPENING = "(?<opening>\\\\(?:text|textbf|textrm|mathrm|mbox)\\{|)\\s{0,20}+";
-    private static final Pattern WORD = Pattern.compile("(?!" + Vocabulary.any("unit") + ")" + Vocabulary.any("scale"));
+    private static final Pattern WORD =
+            Pattern.compile("(?!" + AnswerWords.any("unit") + ")" + AnswerWords.inAnyCase("scale"));
 
     /** One to four consecutive scale words, as in "hundred thousand", but not in "hundred-dollar bills". */
     private static final Pattern WORDS = Pattern.compile("(?<words>%1$s(?:\\s?%1$s){0,3})(?!-)".formatted(WORD));
@@ -63,7 +64,7 @@ public final class SpelledScales {
         return words.lookingAt()
                 ? WORD.matcher(words.group())
                         .results()
-                        .mapToInt(word -> Vocabulary.zeros(word.group()))
+                        .mapToInt(word -> AnswerWords.zeros(word.group()))
                         .sum()
                 : 0;
     }

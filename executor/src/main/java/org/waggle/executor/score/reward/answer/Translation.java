@@ -1,6 +1,7 @@
 package org.waggle.executor.score.reward.answer;
 
-import static org.waggle.executor.score.reward.answer.Vocabulary.any;
+import static org.waggle.executor.score.reward.answer.AnswerWords.any;
+import static org.waggle.executor.score.reward.answer.AnswerWords.inAnyCase;
 
 import java.util.List;
 import java.util.regex.Pattern;
@@ -17,13 +18,13 @@ final class Translation {
             + "(?:[-+]?[€£¥₹]?\\.?[0-9]|-?\\$\\S|-?\\\\(?:boxed|[dt]?frac|sqrt|[(\\[])|[a-z] ?=|" + LETTER + "))";
 
     private static final String AFTER_VALUE = "(?<=[0-9A-J}$)%])";
-    private static final String LINKS = "(?:[\\s*_]{0,4}+(?:" + any("link") + "|[:=\\]—]|-(?= ))){0,6}?";
+    private static final String LINKS = "(?:[\\s*_]{0,4}+(?:" + inAnyCase("link") + "|[:=\\]—]|-(?= ))){0,6}?";
 
     /** The unit of the first of two values, which is dropped, since the rules know only English units. */
     private static final String UNIT = "(?: ?[\\p{L}\\p{M}]{1,12}?)??,? ?";
 
     private static final List<Rule> RULES = List.of(
-            new Rule("\\[?" + any("answer") + LINKS + BEFORE_VALUE, " answer is "),
+            new Rule("\\[?" + inAnyCase("answer") + LINKS + BEFORE_VALUE, " answer is "),
             new Rule(any("choice") + LINKS + BEFORE_LETTER, " answer is "),
             new Rule(AFTER_VALUE + UNIT + any("or") + " ?" + BEFORE_VALUE, " or "),
             new Rule(AFTER_VALUE + UNIT + any("and") + " ?" + BEFORE_VALUE, " and "),

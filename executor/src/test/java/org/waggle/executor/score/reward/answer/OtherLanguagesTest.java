@@ -49,6 +49,7 @@ class OtherLanguagesTest {
             18 ~ 9 ~ Die Antwort lautet 18, denn die Hälfte ist 9.
             18 ~ 20 ~ 是18，不是20。
             18 ~ 20 ~ Es sind 18 und nicht 20.
+            5 ~ 3 ~ Tom has 3 apples, Dan 5.
             20 ~ 5 ~ 答：买5支笔需要20元。
             1, 2 ~ 2 ~ \\boxed{1\\text{或}2}
             """)

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import org.waggle.common.storage.JarText;
 
 /** The words of {@code words.properties}, by their role, whatever their language. */
-final class Vocabulary {
+final class AnswerWords {
     private static final String LETTER = "[\\p{L}\\p{M}]";
 
     /** Matches a word of a script in which other words or particles are written next to it without a space. */
@@ -22,12 +22,12 @@ final class Vocabulary {
 
     private static final SortedMap<String, List<String>> WORDS = read();
 
-    private Vocabulary() {}
+    private AnswerWords() {}
 
     private static SortedMap<String, List<String>> read() {
         Properties table = new Properties();
         try {
-            table.load(new StringReader(JarText.of(Vocabulary.class, "words.properties")));
+            table.load(new StringReader(JarText.of(AnswerWords.class, "words.properties")));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -39,7 +39,7 @@ final class Vocabulary {
                                 Collectors.toList()))));
     }
 
-    /** Returns a regular expression for any word of a role, in any letter case. Longer words are tried first. */
+    /** Returns a regular expression for any word of a role. Longer words are tried first. */
     static String any(String role) {
         Map<Boolean, String> words = WORDS.subMap(role, role + "/").values().stream()
                 .flatMap(List::stream)
@@ -48,7 +48,12 @@ final class Vocabulary {
                 .collect(Collectors.partitioningBy(
                         UNSPACED.asMatchPredicate(), Collectors.mapping(Pattern::quote, Collectors.joining("|"))));
         String spaced = words.getOrDefault(false, "");
-        return "(?iu:%s|(?<!%s)(?:%s)(?!%2$s))".formatted(words.get(true), LETTER, spaced.isEmpty() ? "(?!)" : spaced);
+        return "(?:%s|(?<!%s)(?:%s)(?!%2$s))".formatted(words.get(true), LETTER, spaced.isEmpty() ? "(?!)" : spaced);
+    }
+
+    /** As {@link #any}, in any letter case. That suits no short word, since {@code O} and {@code Dan} are names. */
+    static String inAnyCase(String role) {
+        return "(?iu:" + any(role) + ")";
     }
 
     /**
