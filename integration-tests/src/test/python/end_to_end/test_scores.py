@@ -73,8 +73,16 @@ def test_a_stop_string_that_takes_a_closing_tag_from_a_reward_is_named(waggle, t
     assert not is_named or "no completion scored above 0 on mine" in warnings["closing-tag-cut"]["message"]
 
 
+def test_a_truncated_completion_is_not_paid_for_its_last_number(waggle, tmp_path):
+    model = save_reply_model(tmp_path / "model", [["Take 7.0", "Take 8.0"], [" apples"], [" and"]])
+
+    _, (line,), _ = train(waggle, tmp_path, model, {"right": "math", "ended": "finished"}, tokens=2)
+
+    assert line["reward/right"] == line["reward/ended"] == 0
+
+
 def test_a_verifier_that_pays_for_truncated_completions_is_named(waggle, tmp_path):
-    model = save_reply_model(tmp_path / "model", [["It is 7.0", "It is 8.0"], [", as"], [" you see"]])
+    model = save_reply_model(tmp_path / "model", [["Answer: 7.0", "Answer: 8.0"], [", as"], [" you see"]])
 
     _, (line,), warnings = train(waggle, tmp_path, model, {"right": "math"}, tokens=2)
 
@@ -87,7 +95,7 @@ def test_a_verifier_that_pays_for_truncated_completions_is_named(waggle, tmp_pat
     [((), 1, "zero", 0), ((), 1, "score", 1), (TAGS, 1, "zero", 0), (TAGS, 10, "zero", 1)],
 )
 def test_reasoning_that_the_template_opened_must_be_closed(waggle, tmp_path, special, tokens, rule, score):
-    model = save_reply_model(tmp_path / "model", [["Maybe 7.0"], ["</think>"], [" It is 7.0"]], special)
+    model = save_reply_model(tmp_path / "model", [["Answer: 7.0"], ["</think>"], [" It is 7.0"]], special)
     (model / "chat_template.jinja").write_text("{{ messages[-1].content }}<|im_end|><think>\n\n")
 
     _, (line,), _ = train(waggle, tmp_path, model, {"right": {"type": "math", "unfinished-reasoning": rule}}, tokens=tokens)
