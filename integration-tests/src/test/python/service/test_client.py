@@ -167,7 +167,7 @@ def test_failures_have_one_message_without_a_java_trace(spark):
     attempts = {
         r"return \[1 / 0\]": lambda: trainer(broken).submit(ROWS).wait(),
         "ZeroDivisionError": lambda: waggle.Model("tiny").transform(ROWS[:1], **search).collect(),
-        r"executors with spark\.executorEnv\.UNSET=…": lambda: waggle.Model("tiny").transform(ROWS[:1], **unset).collect(),
+        r"set spark\.executorEnv\.UNSET in waggle": lambda: waggle.Model("tiny").transform(ROWS[:1], **unset).collect(),
         "rows.csv: it is on this machine": lambda: trainer().fit("rows.csv"),
         "the DataFrame": lambda: trainer().fit([{"x": 1}]),
         "Unknown run: missing": lambda: waggle.attach("missing"),
