@@ -90,6 +90,9 @@ def test_a_command_fits_the_gpu_unless_its_flag_asks_for_more_slots(sized, name)
 
 MAZE = json.dumps({"environment": "maze", "episodes": {"max-turns": 1}})
 TASKS = {"turns": ["addition", "--reward", "exact-match"], "episodes": ["maze", "--environment", MAZE, "--reward", "environment"]}
+# An episode's prompt is not known before it starts, so its slot has room for episodes.max-prompt-tokens.
+SLOT_TOKENS = {"turns": 4000, "episodes": 2048 + 4000}
+TOKEN_BYTES = 16 * 1024
 
 
 @pytest.mark.parametrize("name", TASKS)
@@ -97,7 +100,8 @@ def test_a_task_is_evaluated_with_the_slots_that_fit(sized, name):
     command = ["evaluate", writer(), "--task", *TASKS[name], "--problems", 32, "--samples", 8, *LONG]
 
     assert_sized_to_fit(sized.on_spark(*command, gpu=SMALL).succeeded())
-    assert cache_bytes(sized.on_spark(*command, "--slots", 4, gpu=SMALL).succeeded()) < GIB / 4
+    limited = sized.on_spark(*command, "--slots", 4, gpu=SMALL).succeeded()
+    assert cache_bytes(limited) // (SLOT_TOKENS[name] * TOKEN_BYTES) == 4
 
 
 def test_a_recipe_for_a_larger_gpu_is_evaluated_with_fewer_slots(sized, tmp_path):
