@@ -1,6 +1,8 @@
 """Lets a release save what test_released_models.py opens. Run it with a Python that has that release's wheel and MLflow:
 
-python python/tests/make_released_models.py COMMIT
+python python/tests/make_released_models.py COMMIT [pipeline] [adapter] [mlflow] [runs]
+
+The default is all four; name those that the release has. A trainer and a fitted pipeline are always saved.
 """
 
 import json
@@ -8,11 +10,12 @@ import os
 import shutil
 import sys
 import time
+from collections.abc import Iterator
+from contextlib import contextmanager, nullcontext
 from pathlib import Path
 
 import waggle
 from pyspark.ml import Pipeline, PipelineModel
-from test_mlflow import serving
 
 RELEASED = Path(__file__).resolve().parents[2] / "integration-tests/src/test/resources/released"
 # Saved files record absolute paths. The test replaces this one in its copies.
@@ -31,12 +34,29 @@ def trainer(run: str, **keywords: object) -> waggle.Sft:
     return waggle.Sft(str(WORK / "chat-model"), output_dir=str(WORK / run), **settings | keywords)
 
 
-def save_models(saved: Path) -> None:
-    Pipeline(stages=[trainer("refitted")]).save(str(saved / "trainer"))
-    model = trainer("run", report_to=[{"type": "mlflow", "model": True}]).fit(ROWS)
+@contextmanager
+def tracked() -> Iterator[dict[str, object]]:
+    """Runs an MLflow server, and yields the keywords of a trainer that uploads its model there."""
+    # That module imports what the first releases lack.
+    from test_mlflow import serving
+
+    os.environ |= {"MLFLOW_DISABLE_TELEMETRY": "true", "MLFLOW_MODEL_CATALOG_URI": ""}
+    os.environ |= {"MLFLOW_SERVER_ENABLE_JOB_EXECUTION": "false"}
+    with serving("server", "--backend-store-uri", "sqlite:///mlflow.db", folder=WORK) as url:
+        os.environ["MLFLOW_TRACKING_URI"] = url
+        yield {"report_to": [{"type": "mlflow", "model": True}]}
+
+
+def save_models(saved: Path, kinds: list[str]) -> None:
+    with tracked() if "mlflow" in kinds else nullcontext({}) as keywords:
+        waggle.session(spark_master="local[2]", spark_ui_enabled="false")
+        Pipeline(stages=[trainer("refitted")]).save(str(saved / "trainer"))
+        model = trainer("run", **keywords).fit(ROWS)
     PipelineModel([model]).save(str(saved / "pipeline"))
-    model.save(saved / "adapter", adapter_only=True)
-    shutil.copytree(next(WORK.glob("mlartifacts/*/*/artifacts/policy")), saved / "mlflow")
+    if "adapter" in kinds:
+        model.save(saved / "adapter", adapter_only=True)
+    if "mlflow" in kinds:
+        shutil.copytree(next(WORK.glob("mlartifacts/*/*/artifacts/policy")), saved / "mlflow")
     (saved / "answers.json").write_text(json.dumps(answers(model)))
 
 
@@ -54,22 +74,18 @@ def save_queued_run(saved: Path) -> None:
     ahead.cancel()
 
 
-def main(commit: str) -> None:
+def main(commit: str, kinds: list[str]) -> None:
     WORK.mkdir()
     os.chdir(WORK)
-    os.environ |= {"MLFLOW_DISABLE_TELEMETRY": "true", "MLFLOW_MODEL_CATALOG_URI": ""}
-    os.environ |= {"MLFLOW_SERVER_ENABLE_JOB_EXECUTION": "false"}
     try:
         shutil.copytree(RELEASED / "chat-model", WORK / "chat-model")
-        with serving("server", "--backend-store-uri", "sqlite:///mlflow.db", folder=WORK) as url:
-            os.environ["MLFLOW_TRACKING_URI"] = url
-            waggle.session(spark_master="local[2]", spark_ui_enabled="false")
-            save_models(WORK / "saved")
-        save_queued_run(WORK / "saved")
+        save_models(WORK / "saved", kinds)
+        if "runs" in kinds:
+            save_queued_run(WORK / "saved")
         shutil.copytree(WORK / "saved", RELEASED / f"{commit}-saved", ignore=shutil.ignore_patterns("*.crc", "lease"))
     finally:
         shutil.rmtree(WORK)
 
 
 if __name__ == "__main__":
-    main(sys.argv[1])
+    main(sys.argv[1], sys.argv[2:] or ["adapter", "mlflow", "runs"])

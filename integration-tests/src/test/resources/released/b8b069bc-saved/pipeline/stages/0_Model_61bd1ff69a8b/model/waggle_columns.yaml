@@ -1,0 +1,4 @@
+task:
+  columns:
+    answer: "answer"
+    prompt: "prompt"
