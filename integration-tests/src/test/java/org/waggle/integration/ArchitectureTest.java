@@ -19,6 +19,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +52,25 @@ class ArchitectureTest {
         assertThat(sources().keySet())
                 .filteredOn(name -> !PRODUCTION.contain(name))
                 .containsExactly("org.waggle.driver.spark.access.JavaxOwnerFilter");
+    }
+
+    /** ServiceLoader passes over a file whose interface has moved, without an error. */
+    @Test
+    void everyServiceFileIsNamedAfterAType() throws IOException {
+        List<String> services = new ArrayList<>();
+        for (Path module : modules()) {
+            Path folder = module.resolveSibling("resources/META-INF/services");
+            if (Files.isDirectory(folder)) {
+                try (Stream<Path> files = Files.list(folder)) {
+                    files.forEach(file -> services.add(file.getFileName().toString()));
+                }
+            }
+        }
+
+        assertThat(services)
+                .filteredOn(name -> name.startsWith("org.waggle."))
+                .isNotEmpty()
+                .allMatch(PRODUCTION::contain);
     }
 
     @ParameterizedTest
@@ -226,16 +246,8 @@ class ArchitectureTest {
 
     /** Returns the main source files of all modules, by class name. */
     private static Map<String, Path> sources() throws IOException {
-        List<Path> modules;
-        try (Stream<Path> core = Files.list(ROOT);
-                Stream<Path> plugins = Files.list(ROOT.resolve("plugins"))) {
-            modules = Stream.concat(core, plugins)
-                    .map(module -> module.resolve("src/main/java"))
-                    .filter(Files::isDirectory)
-                    .toList();
-        }
         Map<String, Path> sources = new TreeMap<>();
-        for (Path module : modules) {
+        for (Path module : modules()) {
             try (Stream<Path> files = Files.walk(module)) {
                 files.filter(file -> file.toString().endsWith(".java"))
                         .forEach(file -> sources.put(
@@ -247,5 +259,16 @@ class ArchitectureTest {
             }
         }
         return sources;
+    }
+
+    /** Returns the folder of the main Java sources of each module. */
+    private static List<Path> modules() throws IOException {
+        try (Stream<Path> core = Files.list(ROOT);
+                Stream<Path> plugins = Files.list(ROOT.resolve("plugins"))) {
+            return Stream.concat(core, plugins)
+                    .map(module -> module.resolve("src/main/java"))
+                    .filter(Files::isDirectory)
+                    .toList();
+        }
     }
 }
