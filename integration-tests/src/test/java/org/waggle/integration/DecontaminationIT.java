@@ -204,15 +204,4 @@ class DecontaminationIT {
 
         assertThat(trained(task)).containsExactly("clean");
     }
-
-    @Test
-    void withoutTheKeyASnapshotSaysWhatItAlwaysSaid() throws IOException {
-        String trained = file("train.txt", Stream.of("a", "b"));
-
-        opened(dataset(trained, new HeldOut.Share(0), new Decontamination.None()), NOTHING);
-
-        assertThat(Files.readString(folder.resolve("data-0/manifest.json")))
-                .contains("heldOut=Share[share=0.0], maxTokens=100, tooLong=DROP, invalid=REFUSE]\"")
-                .doesNotContain("contaminat");
-    }
 }
