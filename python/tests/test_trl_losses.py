@@ -1,7 +1,6 @@
 """The loss, sampling and optimizer values that waggle.trl refuses or warns of. The differential suite checks the numbers."""
 
 import json
-from types import SimpleNamespace
 
 import pytest
 from waggle import _migration
@@ -93,13 +92,6 @@ def test_a_models_own_dropout_and_router_loss_are_not_dropped_silently():
     assert "(resid_pdrop) has no effect" in dropout.message
     assert "no load-balancing loss" in router.message
     assert not list(_omitted.differences(plan("dpo", router_aux_loss_coef=0), config))
-
-
-@pytest.mark.parametrize(("task", "saved", "warnings"), [(None, None, 1), (None, ["score"], 0), ("SEQ_CLS", None, 0)])
-def test_a_score_head_that_peft_would_freeze_is_not_trained_silently(task, saved, warnings):
-    reward = plan("reward")
-    reward.given["peft_config"] = SimpleNamespace(task_type=task, modules_to_save=saved)
-    assert len(list(_omitted.differences(reward, {}))) == warnings
 
 
 @pytest.mark.parametrize(

@@ -8,7 +8,6 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from waggle._params import located
-from waggle._peft import HEADS
 from waggle._tables import any_session
 from waggle._transport import call
 from waggle._warnings import RunWarning, warn
@@ -47,11 +46,3 @@ def differences(plan: Plan, config: Mapping[str, Any]) -> Iterator[RunWarning]:
             "router-loss-not-applied",
             "The model's router_aux_loss_coef has no effect: Waggle has no load-balancing loss (set router_aux_loss_coef=0)",
         )
-    if plan.kind == "reward" and _freezes_head(plan.given.get("peft_config")):
-        yield RunWarning(
-            "score-head-trained", 'The score head is trained, although PEFT would leave it frozen (set modules_to_save=["score"])'
-        )
-
-
-def _freezes_head(config: Any) -> bool:
-    return getattr(config, "task_type", "SEQ_CLS") != "SEQ_CLS" and HEADS.isdisjoint(config.modules_to_save or ())

@@ -89,7 +89,6 @@ class EpisodeCommandsIT {
             final reward: done 1
             end: terminated after 3 turns
             """);
-        assertThat(played.err()).contains("1 of the actions left");
         assertRefused(Waggle.run("play", "adder", "--prompt=locked", "--action=x"), "Cannot open the adder");
         assertRefused(Waggle.run("play", "adder", "--prompt=x", "--expert"), "environment Adder has no expert");
         assertRefused(Waggle.run("play", "{environment: adder, episode: {}}", "--prompt=x"), "Unknown key: episode");

@@ -22,10 +22,6 @@ public enum TrlDifference {
     /** The episode went on after a call that could not be parsed. */
     MALFORMED_CALLS("a turn has a malformed tool call and observes an error, where TRL ends the episode; set"
             + " episodes.malformed-calls: end"),
-    /** An observation or the episode's prompt contained the text of a control token. */
-    CONTROL_TOKENS("an observation or an episode's prompt contains a control token of the model, such as its"
-            + " end-of-turn token, which is encoded as ordinary text, where TRL encodes the token; remove it from what"
-            + " the tools, reset or the dataset return"),
     /** The policy was still calling tools in its last turn. */
     MAX_TURNS("an episode is still calling tools when it reaches episodes.max-turns, where TRL has no limit by default;"
             + " raise episodes.max-turns, or set max_tool_calling_iterations");

@@ -21,7 +21,7 @@ public record WarningsRecipe(
         allow = List.copyOf(allow);
         for (String name : allow) {
             Check.that(
-                    WarningKind.named(name).isPresent(),
+                    WarningKind.isKnown(name),
                     "allow",
                     name,
                     "must be the name of a warning; docs/reference/warnings.md lists them");

@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.waggle.common.storage.JarText;
 
 /** The causes of all warnings, also Python's. Recipes and stored runs hold their names, so none is ever renamed. */
 public enum WarningKind {
@@ -36,8 +37,6 @@ public enum WarningKind {
             "The answer column holds the indices of a `ClassLabel`, so the model learns to write numbers. Map it to a new column with `ClassLabel.int2str`."),
     STRUCTURE_AS_TEXT(
             "A list or an object reaches the model as text, usually with its brackets and quotes. Name one item in `task.columns`, as in `answer.0`, give a conversation the role `messages`, or build the text with a template or SQL."),
-    SEVERAL_ANSWERS(
-            "The ground truth is a list of texts. `math`, `numeric` and `exact-match` accept any one of them. To require all, join them into one text."),
     HIDDEN_NAMES(
             "A row's tests call a function or class whose name the prompt does not have, so a right program passes only if it guesses the name. Add the declaration or a test to the prompt, with the role `prompt_input` or a template in `task.columns`."),
     REPEATED_PROMPTS(
@@ -70,8 +69,6 @@ public enum WarningKind {
             "Some images have no caption, and get their folder's name as the prompt. Put each caption in a text file beside its image, or in a `metadata.jsonl`."),
     QUERY_WITHOUT_CHAT(
             "A query over rollouts selects `prompt` without `chat`, so only the last user message of each conversation is trained on, without any images. Select `chat` too."),
-    EARLIER_DATA_HINT(
-            "The run's dataset snapshot was written by an earlier release, which stored this hint without a name. The message says what to do."),
 
     // Tables and series
     TABLE_READ_AS_FILES(
@@ -108,8 +105,6 @@ public enum WarningKind {
             "The model's `chat_template.json`, which only `AutoProcessor` reads, differs from the tokenizer's template. To use it, save its text as `chat_template.jinja`; otherwise remove the file."),
     SPECIAL_TOKENS_NOT_SPLIT(
             "The tokenizer sets `split_special_tokens`, so transformers tokenizes special tokens as ordinary text, and Waggle does not. Remove the key from `tokenizer_config.json` to get the same tokens in both."),
-    ADAPTER_TOKENIZER(
-            "An adapter's tokenizer or chat template differs from its base model's. The adapter's is used, since it was trained with it. To use the base's, remove the tokenizer files from the adapter's folder."),
     ADAPTER_MODULE_SCALE(
             "A module of an adapter has its own LoRA scale, which is multiplied into its B matrix. The outputs equal PEFT's, but further training takes steps of another size there."),
     UNKNOWN_LORA_TARGETS(
@@ -122,32 +117,24 @@ public enum WarningKind {
             "Merging an adapter in a 16-bit dtype rounded away much of what it learned. Save only the adapter, or save and load the model in float32."),
     ADAPTER_BASE_OVERWRITTEN(
             "A merged model replaced the adapter's base model. Load that folder from now on: the adapter's folder would apply the adapter twice."),
-    REWARD_MODEL_SCORED_TOKEN(
-            "The reward model scores the token that ends the completion, whereas transformers scores the last token. There, remove what the chat template appends after the end of the turn."),
     SCORING_CONTEXT_TOO_SHORT(
             "A prompt and its completion may not fit the context of a reward model or LLM judge, and the reward fails on those that do not. Lower `max-tokens`, or use a model with a longer context."),
     SHARED_REWARD_HEADS(
             "A query selects pairs by the disagreement among one reward model's heads, which is a poor measure of uncertainty. Score with an `ensemble` of separately trained models."),
     SAFETY_CHECKER_SKIPPED(
             "The diffusion model has a safety checker, which is neither run nor exported. Filter the images yourself if you need one."),
-    DIFFUSION_CONFIG_OVERRIDDEN(
-            "A value in a diffusion model's configuration is outdated or has no effect, and is treated as in diffusers. Correct the file to remove the warning."),
     SCHEDULER_REPLACED(
             "The diffusion model's scheduler is replaced by DDIM on the same noise schedule. Set DDIM in diffusers too, to get the same images there."),
     DDPM_NEEDS_MANY_STEPS(
             "The model's DDPM scheduler leaves noise in an image unless it takes hundreds of steps. Sample at temperature 0, which uses DDIM, or raise `max-tokens`."),
     DISTILLED_DIFFUSION_MODEL(
             "The model is distilled for few steps and little guidance, and a denoising loss undoes that. Sample with 2 to 8 steps, and avoid `sft`, `raft` and `rpo`."),
-    WEIGHT_VARIANTS(
-            "A diffusion model has only variants of some weights, such as `fp16`, so those are read. Download the files without a variant for full precision."),
     MULTI_VECTOR_EMBEDDING(
             "A textual inversion has several vectors, and prompts are not expanded to them. Write all its tokens in the prompt."),
     CHAT_MODEL_WITHOUT_CHAT(
             "A chat model got a prompt without its template, and wrote nothing. Pass the prompt with `--chat`."),
     ENVIRONMENT_NOT_USED(
             "The model was trained in an environment, but this command samples a single turn. Pass `--environment` to run that environment's code."),
-    UNPLAYED_ACTIONS(
-            "The episode ended before `waggle play` had taken all the given actions. Read the last observation to see why."),
     REWARDS_NOT_SHOWN(
             "`waggle play` could not read the recipe's rewards, so it plays without them. Correct the error in the message to see them."),
     REPEATED_SEEDS(
@@ -160,8 +147,6 @@ public enum WarningKind {
             "`score` reads the column `answer`, although training would read another. Name the column with `reply=`."),
     SKIPPED_INFERENCE_FILES(
             "The folder given for batch inference has data files that are not read, such as a test split. Pass a file's path to read it."),
-    HELD_OUT_NOT_CURATED(
-            "`waggle curate` writes only the training split. Keep using the original held-out split, or curate its file separately."),
 
     // Rewards and training
     CONSTANT_REWARD(
@@ -176,16 +161,12 @@ public enum WarningKind {
             "No completion or episode of a step ended by itself. Raise `max-tokens` or the episode's limits, or teach the model to stop with SFT."),
     EQUAL_REWARDS(
             "The completions of each prompt all got the same reward, so none has an advantage. Use easier or harder prompts, or larger groups."),
-    NOTHING_SELECTED(
-            "The selector rejected every completion of a step, which therefore made no update. Check that the rewards can meet its conditions."),
     DROPPED_COMPLETIONS(
             "Completions were left out of training because a reward failed on them or none applied. The rollouts table has the reasons in `extra['reward_failure']`."),
     DROPPED_EVALUATION_COMPLETIONS(
             "An evaluator left out completions on which a reward failed, so its score may be biased. Set `failed-rewards: stop` to see the error."),
     SKIPPED_VALIDATION_ROWS(
             "The validation loss leaves out held-out rows that the phase could not train on, because they are incomplete or too long."),
-    ZERO_GRADIENT(
-            "The loss and the gradient are both 0, so the model does not learn. Check the advantage, the objective and the loss mask."),
     GRADIENT_EXPLOSION(
             "The gradient norm is not finite, or far above its recent median. Lower the learning rate or `clip-norm`, and check the rewards for extreme values."),
     ENTROPY_COLLAPSE(
@@ -212,8 +193,6 @@ public enum WarningKind {
             "A reward function on the executors changes a variable, such as a list or a counter. Each executor has its own copy, which the script never sees and a resumed run starts anew. Run it [in the script](../guides/rewards.md#in-the-script), or record values with `log_extra`."),
     TRL_MALFORMED_CALLS(
             "An episode went on after a malformed tool call, where TRL ends it. Set `episodes.malformed-calls: end`."),
-    TRL_CONTROL_TOKENS(
-            "An observation or an episode's prompt contains the text of a control token. Waggle encodes it as ordinary text, and TRL as the token. Remove it at its source."),
     TRL_MAX_TURNS(
             "An episode was still calling tools at `episodes.max-turns`, where TRL has no limit by default. Raise the limit."),
     TRACKER_FAILURE(
@@ -247,8 +226,6 @@ public enum WarningKind {
             "The run's upper estimate exceeds the heap, the off-heap memory or the GPU's memory. The message lists the changes that would make it fit."),
     DISK_SHORTAGE(
             "The gradients that an executor shuffles may not fit in Spark's local folders. A full disk fails the run, and Kubernetes evicts a pod that exceeds its limit. See [capacity planning](../deploy/capacity-planning.md#local-disk)."),
-    MEMORY_NOT_PLANNED(
-            "A model of the recipe could not be read, so memory was not estimated. This is harmless if only finished phases use that model."),
     IDLE_EXECUTORS(
             "The run has fewer lanes than the cluster has executors or GPUs, so some of them compute nothing. Leave `engine.lanes` and `engine.rollout-lanes` out of the recipe, and they [follow the cluster](../deploy/cluster.md#cluster-size)."),
     GPU_UNUSED(
@@ -287,8 +264,6 @@ public enum WarningKind {
             "The model's config asks for dropout, but Waggle has only LoRA's; or a resumed run began without that. Set the rate to 0, and watch the validation loss for overfitting."),
     ROUTER_LOSS_NOT_APPLIED(
             "The model's config has a load-balancing loss for its experts, which TRL would add and Waggle does not. Set `router_aux_loss_coef=0` to accept that."),
-    SCORE_HEAD_TRAINED(
-            "A reward model's head is trained with its adapter, although this `LoraConfig` would leave it frozen in PEFT. Set `task_type=\"SEQ_CLS\"` or `modules_to_save=[\"score\"]`."),
     VISION_TOWER_FROZEN(
             "TRL would train the vision tower or its connector, which Waggle keeps frozen. To get the same model from both, freeze them in the model object, or name only the decoder's modules in `target_modules`."),
     IMAGE_TOKENS_NOT_TRAINED(
@@ -363,6 +338,12 @@ public enum WarningKind {
     /** Finds a kind by its stable name. */
     public static Optional<WarningKind> named(String name) {
         return Arrays.stream(values()).filter(kind -> kind.id().equals(name)).findAny();
+    }
+
+    /** Returns whether a name is that of a kind, or was in any release. Recipes may allow either. */
+    public static boolean isKnown(String name) {
+        return named(name).isPresent()
+                || JarText.of(WarningKind.class, "retired-warnings.txt").lines().anyMatch(name::equals);
     }
 
     /** Returns the stable names of all kinds. */

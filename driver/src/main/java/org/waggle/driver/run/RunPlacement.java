@@ -8,7 +8,6 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
-import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.observe.progress.RunConsole;
 import org.waggle.driver.run.memory.MemoryCheck;
 import org.waggle.driver.run.memory.MemoryReport;
@@ -48,7 +47,6 @@ record RunPlacement(Recipe recipe, Optional<PlacedRun> placed, Runnable awaitExe
             memory = RunMemory.of(recipe, storage);
         } catch (RunException e) {
             // A run can resume without the files of its finished phases. If it needs them, it fails when it reads them.
-            console.warn(WarningKind.MEMORY_NOT_PLANNED.of("memory was not planned: " + e.marked()));
             return new RunPlacement(recipe);
         }
         PlacedRun placed = PlacedRun.on(spark, memory);

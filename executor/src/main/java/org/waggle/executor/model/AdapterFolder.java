@@ -107,9 +107,7 @@ record AdapterFolder(Storage storage, Path folder, String baseRevision) {
                 spec,
                 stored.weights(spec.trained(), this::open),
                 base.weights(),
-                Stream.of(base.hints().stream(), tokenizer.hints().stream(), hints(adapter, stored, spec))
-                        .flatMap(hints -> hints)
-                        .toList());
+                Stream.concat(base.hints().stream(), hints(adapter, stored, spec)).toList());
         return QuantizedModels.of(
                 labels == 0 ? model : model.with(classifier(spec)), new SavedSettings(storage, folder).quantization());
     }

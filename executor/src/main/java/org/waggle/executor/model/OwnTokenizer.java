@@ -4,9 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -14,9 +12,6 @@ import java.util.TreeMap;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
-import org.waggle.common.storage.Storage;
-import org.waggle.common.warning.Warning;
-import org.waggle.common.warning.WarningKind;
 import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.model.peft.AdapterConfig;
 import org.waggle.executor.model.policy.TokenizerCache;
@@ -78,25 +73,6 @@ record OwnTokenizer(Path folder, Map<String, String> own, Map<String, String> ba
                 files,
                 eos,
                 TokenizerCache.prompts(files, new PromptRecipe.Plain()).tokenizer());
-    }
-
-    /** Returns a hint if the adapter's tokenizer differs from the base model's. */
-    List<Warning> hints() {
-        List<String> others = new ArrayList<>();
-        if (isComplete(own) && !hasTheRulesOfItsBase() && !tokens(own).equals(tokens(base))) {
-            others.add("a different vocabulary");
-        }
-        if (isComplete(own) && !special(own, END).equals(special(base, END))) {
-            others.add("a different EOS token");
-        }
-        if (!template(own).isNull() && !template(own).equals(template(base))) {
-            others.add("a different chat template");
-        }
-        return others.isEmpty()
-                ? List.of()
-                : List.of(WarningKind.ADAPTER_TOKENIZER.of(
-                        "the adapter %s has %s than its base model; using the adapter's tokenizer files"
-                                .formatted(Storage.shown(folder), String.join(", ", others))));
     }
 
     /**

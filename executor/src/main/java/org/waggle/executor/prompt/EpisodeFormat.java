@@ -64,8 +64,6 @@ public final class EpisodeFormat {
     /** The start of the first turn that is already in the prompt, which may open a reasoning block or a tool call. */
     private String prefill = "";
 
-    private boolean hasEscapedControlTokens;
-
     /** Creates the formatter for one episode, given the messages and tools that the environment starts it with. */
     public EpisodeFormat(Prompts prompts, Chat opening) {
         this(prompts, opening, ProblemImages.NONE);
@@ -133,17 +131,8 @@ public final class EpisodeFormat {
         } else {
             opened = Reasoning.openedBy(text);
         }
-        hasEscapedControlTokens |= text.indexOf(mark) >= 0;
         PromptImages images = prompts.images(asked);
         return images.inPrompt(encode(images.expanded(images.counted(text)), 0, mark));
-    }
-
-    /**
-     * Returns whether the prompt or an observation so far contained the text of a control token, which was encoded as
-     * ordinary text.
-     */
-    public boolean hasEscapedControlTokens() {
-        return hasEscapedControlTokens;
     }
 
     private void mark(JsonNode object, String key, char mark) {
@@ -182,7 +171,6 @@ public final class EpisodeFormat {
         history.add(placeholder("x", isCall)).addAll(messages(observations, UnaryOperator.identity()));
         opened = Reasoning.openedBy(text);
         prefill = "";
-        hasEscapedControlTokens |= text.indexOf(mark) >= 0;
         int end = endOfPlaceholder(text, turn, isCall);
         int[] tokens = encode(text.substring(0, end) + named(text.substring(end), turn, observations, mark), end, mark);
         return hasEnded ? afterEndOfTurn(tokens) : tokens;

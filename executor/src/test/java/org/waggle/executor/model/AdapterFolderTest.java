@@ -188,17 +188,13 @@ class AdapterFolderTest {
     }
 
     @Test
-    void theChatTemplateThatItWasTrainedWithIsUsedAndTold() throws IOException {
+    void theChatTemplateThatItWasTrainedWithIsUsed() throws IOException {
         giveItsBasesTokenizer();
         assertThat(open().hints()).isEmpty();
         Files.writeString(adapter.resolve(ChatTemplate.FILE), OWN_TEMPLATE);
         Model model = open();
         assertThat(model.spec().files()).containsEntry(ChatTemplate.FILE, OWN_TEMPLATE);
-        assertThat(model.hints())
-                .map(Warning::message)
-                .singleElement()
-                .asString()
-                .contains("has a different chat template than its base");
+        assertThat(model.hints()).isEmpty();
     }
 
     @Test
@@ -242,18 +238,14 @@ class AdapterFolderTest {
     }
 
     @Test
-    void newTokensAreToldWhereTheBaseHasRoomAndRefusedWhereItHasNone() throws IOException {
+    void newTokensAreUsedWhereTheBaseHasRoomAndRefusedWhereItHasNone() throws IOException {
         giveItsBasesTokenizer();
         int last = JSON.readTree(base.resolve("config.json").toFile())
                         .path("vocab_size")
                         .asInt()
                 - 1;
         addToken("<|turn|>", last);
-        assertThat(open().hints())
-                .map(Warning::message)
-                .singleElement()
-                .asString()
-                .contains("has a different vocabulary than its base");
+        assertThat(open().spec().files().get(Tokenizer.RULES_FILE)).contains("<|turn|>");
         addToken("<|end|>", last + 1);
         assertThatThrownBy(this::open)
                 .isInstanceOf(RunException.class)

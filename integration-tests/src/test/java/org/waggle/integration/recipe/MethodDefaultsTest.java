@@ -163,7 +163,7 @@ class MethodDefaultsTest {
         "reinforce-plus-plus,1,1,''",
         "sample,1,0,''",
         "grpo,1,0,every group has equal rewards",
-        "raft,0,0,no sample was selected"
+        "raft,0,0,''"
     })
     void hintsFitTheMethod(String method, double equal, double selected, String expected) {
         MetricsLine line = new MetricsLine(

@@ -1,16 +1,14 @@
 package org.waggle.common.recipe.migration;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import org.waggle.common.storage.Json;
-import org.waggle.common.warning.WarningKind;
 
 /** The JSON files of runs, series and submissions, each with the values of the fields that a release did not write. */
 public enum StoredJson {
     /** The manifest of a dataset's snapshot. */
-    SNAPSHOT("{'dropped': [], 'absent': {}, 'summary': [], 'source_columns': {'names': [], 'typed': []}}"),
+    SNAPSHOT("{'dropped': [], 'absent': {}, 'summary': [], 'source_columns': {'names': [], 'typed': []}, 'warnings': []}"),
     /** A server's record of a run. */
     SUBMISSION("{'changed': 0, 'generation': 1, 'labels': {'owner': '', 'tags': [], 'priority': 0}}"),
     /** The outcome of a run of a series. */
@@ -39,26 +37,7 @@ public enum StoredJson {
                 fields.putIfAbsent(
                         "tie", BooleanNode.valueOf(fields.path("score").equals(fields.path("baseline"))));
             }
-            if (this == SNAPSHOT && !fields.has("warnings")) {
-                separateWarnings(fields);
-            }
         }
         return stored;
-    }
-
-    /** Such a manifest's summary holds each warning as its printed line. */
-    private static void separateWarnings(ObjectNode manifest) {
-        String prefix = WarningKind.EARLIER_DATA_HINT.of("").line();
-        JsonNode lines = manifest.path("summary");
-        ArrayNode summary = manifest.putArray("summary");
-        ArrayNode warnings = manifest.putArray("warnings");
-        for (JsonNode line : lines) {
-            if (line.asText().startsWith(prefix)) {
-                warnings.add(
-                        Json.tree(WarningKind.EARLIER_DATA_HINT.of(line.asText().substring(prefix.length()))));
-            } else {
-                summary.add(line);
-            }
-        }
     }
 }

@@ -4,8 +4,6 @@ import java.util.List;
 import org.waggle.common.episode.Trajectory;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Environment;
-import org.waggle.common.warning.WarningKind;
-import org.waggle.driver.cli.option.ModelOptions;
 import org.waggle.driver.cli.option.RecipeOptions;
 import org.waggle.driver.cli.option.SparkOptions;
 import org.waggle.driver.cli.option.TaskFiles;
@@ -92,10 +90,6 @@ public final class PlayCommand implements Runnable {
             throw RunException.input(
                     "Invalid --expert: %s has no expert (pass --action, or type the actions)",
                     runner.environment().name());
-        }
-        if (player.unplayed() > 0) {
-            ModelOptions.printHint(WarningKind.UNPLAYED_ACTIONS.of(
-                    "the episode ended with %d of the actions left".formatted(player.unplayed())));
         }
         if (!chosen.problem().answer().isEmpty()) {
             System.out.println("reference answer: " + chosen.problem().answer());

@@ -86,9 +86,4 @@ final class Player implements Agent {
     public void observe(Trajectory.Turn turn) {
         print(TranscriptLine.outcome(turn));
     }
-
-    /** Returns the number of scripted actions that were not played. */
-    int unplayed() {
-        return script.size();
-    }
 }

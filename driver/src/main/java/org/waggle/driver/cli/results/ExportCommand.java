@@ -2,11 +2,8 @@ package org.waggle.driver.cli.results;
 
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.storage.Storage;
-import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.cli.option.ModelOptions;
 import org.waggle.driver.cli.option.Storages;
-import org.waggle.executor.engine.ScoredToken;
-import org.waggle.executor.engine.config.ClassifierConfig;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.export.ExportDtype;
 import org.waggle.executor.model.export.ModelExport;
@@ -59,11 +56,6 @@ public final class ExportCommand implements Runnable {
         Model model = saved.model();
         model.hints().forEach(ModelOptions::printHint);
         export.write(model, saved::saveTraining).ifPresent(ModelOptions::printHint);
-        if (ClassifierConfig.of(model.spec().files()).scoredToken() == ScoredToken.END_OF_TURN) {
-            ModelOptions.printHint(
-                    WarningKind.REWARD_MODEL_SCORED_TOKEN.of(
-                            "this reward model is trained at the token that ends the completion; in transformers, remove what the chat template appends after that token"));
-        }
         System.out.println(Storage.shown(folder));
     }
 }

@@ -35,9 +35,6 @@ enum RowHint {
             WarningKind.STRUCT_TOOL_ARGUMENTS,
             "tool call arguments are a struct, so all calls have the key order and number types of the table's"
                     + " schema, as in %s (to keep those of each call, store the arguments as JSON text)"),
-    SEVERAL_ANSWERS(
-            WarningKind.SEVERAL_ANSWERS,
-            "column '%s' lists several answers, of which verifiers accept any one (to require all, join them into one text)"),
     HIDDEN_NAME(
             WarningKind.HIDDEN_NAMES,
             "the tests need a name that the prompt lacks, such as '%s', so a right reply may score 0 (add its"

@@ -20,7 +20,6 @@ import org.waggle.executor.prompt.PromptInspection;
 import org.waggle.executor.prompt.image.ImageMessages;
 import org.waggle.executor.prompt.task.RowTask;
 import org.waggle.executor.prompt.task.Table;
-import org.waggle.executor.score.reward.answer.AcceptedAnswers;
 import org.waggle.executor.text.tokenizer.ReservedExtra;
 
 /**
@@ -55,17 +54,11 @@ record RowInspection(RowTask settings, RequiredColumns required, ModelSpec model
             inspectArguments(problem, found);
             flaw(problem).ifPresent(flaw -> found.put(RowHint.TRAINED_ANYWAY, flaw));
         }
-        Consumers.OfSplit rewards = required.consumers().train();
-        rewards.inspecting(read).stream()
+        required.consumers().train().inspecting(read).stream()
                 .flatMap(reward -> reward.requiredNames(read).stream())
                 .filter(name -> !isShown(name, problem))
                 .findFirst()
                 .ifPresent(name -> found.put(RowHint.HIDDEN_NAME, name));
-        if (AcceptedAnswers.listed(problem.answer()).size() > 1
-                && !rewards.rewards().isEmpty()
-                && rewards.inspecting(read).stream().noneMatch(own -> own.ownsAnswer(read))) {
-            found.put(RowHint.SEVERAL_ANSWERS, settings.columns().getOrDefault(RowTask.ANSWER, RowTask.ANSWER));
-        }
         return found;
     }
 

@@ -14,7 +14,6 @@ record DiffersFromTrl(TrlDifference difference) implements Hint {
             case CALL_ORDER -> WarningKind.TRL_CALL_ORDER;
             case MODULE_STATE -> WarningKind.TRL_MODULE_STATE;
             case MALFORMED_CALLS -> WarningKind.TRL_MALFORMED_CALLS;
-            case CONTROL_TOKENS -> WarningKind.TRL_CONTROL_TOKENS;
             case MAX_TURNS -> WarningKind.TRL_MAX_TURNS;
         };
     }

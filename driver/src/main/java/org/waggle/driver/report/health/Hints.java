@@ -24,11 +24,9 @@ import org.waggle.driver.train.phase.Reinforcement;
 public final class Hints {
     private static final int QUIET = 20;
     private static final List<Hint> ALL = List.of(
-            new LossZero(),
             new DroppedSamples(),
             new DroppedMeasurements(),
             new EqualRewards(),
-            new NothingSelected(),
             new AllCutOff(),
             new TruncatedObservations(),
             new EntropyCollapse(0.001, 0.9, 0.9),

@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.data.Split;
 import org.waggle.common.storage.Storage;
-import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.snapshot.SnapshotManifest.Dropped;
 import org.waggle.driver.dataset.snapshot.SnapshotManifest.Part;
 import org.waggle.driver.dataset.source.SourceFile;
@@ -86,7 +85,7 @@ class SnapshotManifestTest {
     }
 
     @Test
-    void theHintLinesOfAnEarlierReleaseBecomeWarningsAndAreStoredAsRecords() throws IOException {
+    void theHintLinesOfAnEarlierReleaseStayInItsSummary() throws IOException {
         Files.writeString(folder.resolve("manifest.json"), """
                 {"version": 1, "settings": "", "counts": {}, "parts": [], "sources": [], "dropped": [], "absent": {},
                  "summary": ["format: Alpaca", "hint: look"], "source_columns": {"names": [], "typed": []}}
@@ -95,8 +94,8 @@ class SnapshotManifestTest {
         SnapshotManifest read = SnapshotManifest.read(STORAGE, place()).orElseThrow();
         read.write(STORAGE, place());
 
-        assertThat(read.summary()).containsExactly("format: Alpaca");
-        assertThat(read.warnings()).containsExactly(new Warning("earlier-data-hint", "look"));
+        assertThat(read.summary()).containsExactly("format: Alpaca", "hint: look");
+        assertThat(read.warnings()).isEmpty();
         assertThat(SnapshotManifest.read(STORAGE, place())).contains(read);
     }
 

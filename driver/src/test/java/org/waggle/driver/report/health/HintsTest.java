@@ -109,32 +109,6 @@ class HintsTest {
     }
 
     @Test
-    void lossZeroWithAGradientIsNormal() {
-        assertThat(next(1, Map.of("loss", 0.0, "grad_norm", 0.3))).isEmpty();
-    }
-
-    @Test
-    void lossZeroWithoutAGradientNamesWhereToLook() {
-        assertThat(next(1, Map.of("loss", 0.0, "grad_norm", 0.0)))
-                .containsExactly(
-                        "loss and gradient are 0, so the model is not learning; check the advantage, objective and loss mask");
-    }
-
-    @Test
-    void aStepWithoutASampleNamesTheSelector() {
-        assertThat(next(1, Map.of("selected_ratio", 0.0)))
-                .containsExactly(
-                        "no sample was selected: the update is skipped; check that the rewards meet the conditions of"
-                                + " the phase's selector");
-    }
-
-    @Test
-    void equalRewardsAreNotAlsoToldAsLossZero() {
-        assertThat(next(1, Map.of("loss", 0.0, "grad_norm", 0.0, "frac_reward_zero_std", 1.0)))
-                .containsExactly(EQUAL);
-    }
-
-    @Test
     void allCompletionsCutOff() {
         assertThat(next(1, Map.of("completions/clipped_ratio", 0.99))).isEmpty();
         assertThat(next(2, Map.of("completions/clipped_ratio", 1.0))).containsExactly(CUT);

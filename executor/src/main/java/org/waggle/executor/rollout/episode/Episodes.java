@@ -9,10 +9,8 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
-import org.waggle.common.data.LoggedMetrics;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.episode.Trajectory;
-import org.waggle.common.episode.TrlDifference;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.EpisodeRecipe;
@@ -84,9 +82,6 @@ public record Episodes(
                     sample, request.round(), agent.turns(), trajectory, loop.truncatedObservations(), filler);
             if (agent.turns().isEmpty()) {
                 return new Played(new int[0], completion, loop.episode());
-            }
-            if (agent.hasEscapedControlTokens()) {
-                completion = completion.with(LoggedMetrics.PREFIX + TrlDifference.CONTROL_TOKENS.metric(), "1.0");
             }
             String prompt = batch.prompts().tokenizer().decodeVerbatim(agent.prompt());
             return new Played(

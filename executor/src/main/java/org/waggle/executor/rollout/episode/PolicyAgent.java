@@ -105,10 +105,6 @@ final class PolicyAgent implements Agent, AutoCloseable {
         return Objects.requireNonNull(format);
     }
 
-    boolean hasEscapedControlTokens() {
-        return format().hasEscapedControlTokens();
-    }
-
     int[] prompt() {
         return prompt;
     }

@@ -8,11 +8,9 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.RewardRecipe;
 import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.spi.Task;
-import org.waggle.common.warning.WarningKind;
 import org.waggle.curation.preference.Criteria;
 import org.waggle.curation.preference.Curation;
 import org.waggle.driver.cli.evaluation.RewardCommand;
-import org.waggle.driver.cli.option.ModelOptions;
 import org.waggle.driver.cli.option.SparkOptions;
 import org.waggle.driver.cli.option.TimeoutOption;
 import org.waggle.driver.cli.option.YamlArgument;
@@ -120,7 +118,7 @@ final class CurateCommand implements Callable<Integer> {
             Criteria criteria = criteria(reader);
             criteria.rewards().forEach(RewardCommand::validateModels);
             Curation curation = new Curation(
-                    curated(reader, criteria),
+                    rows(reader, "DATA", data, criteria.rewards().get(0)),
                     criteria,
                     !noFlip,
                     review,
@@ -143,15 +141,6 @@ final class CurateCommand implements Callable<Integer> {
     private static RowTask verified(RecipeReader reader, String value, RewardRecipe reward) {
         RowTask rows = rows(reader, "--verified", value, reward);
         Check.that(rows.hasPreferences(), "--verified", value, "must have the columns chosen and rejected");
-        return rows;
-    }
-
-    private RowTask curated(RecipeReader reader, Criteria criteria) {
-        RowTask rows = rows(reader, "DATA", data, criteria.rewards().get(0));
-        if (!rows.heldOut().splitsTrainingData()) {
-            ModelOptions.printHint(WarningKind.HELD_OUT_NOT_CURATED.of(
-                    "only the training split is curated; the held-out split is not copied"));
-        }
         return rows;
     }
 

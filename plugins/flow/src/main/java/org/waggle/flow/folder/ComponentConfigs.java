@@ -2,16 +2,12 @@ package org.waggle.flow.folder;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.waggle.common.architecture.ConfigNode;
-import org.waggle.common.warning.Warning;
-import org.waggle.common.warning.WarningKind;
 import org.waggle.flow.network.PartReader;
 import org.waggle.flow.network.PythonJson;
 import org.waggle.flow.schedule.BetaScheduler;
@@ -29,7 +25,6 @@ final class ComponentConfigs {
 
     private final Map<String, ConfigNode> configs = new TreeMap<>();
     private final Map<String, String> changed = new TreeMap<>();
-    private final List<Warning> hints = new ArrayList<>();
 
     ComponentConfigs(PartReader reader, ModelIndex index) {
         for (String component : index.configured()) {
@@ -41,7 +36,7 @@ final class ComponentConfigs {
             ConfigNode config = new ConfigNode(own, stored.where());
             declareFloat32(own);
             if (component.equals(ModelIndex.SCHEDULER)) {
-                nameClass(config, index.type(component));
+                own.put(CLASS, index.type(component));
             }
             if (index.pipeline().equals(ModelIndex.SD)) {
                 updateForStableDiffusion(component, config);
@@ -61,17 +56,7 @@ final class ComponentConfigs {
         Stream.of("dtype", "torch_dtype").filter(config::hasNonNull).forEach(key -> config.put(key, "float32"));
     }
 
-    private void nameClass(ConfigNode config, String type) {
-        String own = config.text(CLASS, type);
-        if (!own.equals(type)) {
-            hints.add(WarningKind.DIFFUSION_CONFIG_OVERRIDDEN.of(
-                    "the model's scheduler is the %s of its %s, as in diffusers, not the %s of its %s"
-                            .formatted(type, ModelIndex.FILE, own, ModelIndex.config(ModelIndex.SCHEDULER))));
-        }
-        editable(config).put(CLASS, type);
-    }
-
-    private void updateForStableDiffusion(String component, ConfigNode config) {
+    private static void updateForStableDiffusion(String component, ConfigNode config) {
         if (component.equals(ModelIndex.SCHEDULER)) {
             updateScheduler(config);
         } else if (component.equals("unet")) {
@@ -80,41 +65,26 @@ final class ComponentConfigs {
             // Only later pipelines read these keys.
             Stream.of("shift_factor", "latents_mean", "latents_std")
                     .filter(config::has)
-                    .forEach(key -> {
-                        editable(config).putNull(key);
-                        hints.add(WarningKind.DIFFUSION_CONFIG_OVERRIDDEN.of(
-                                "the model's VAE has a %s, which %s does not use".formatted(key, ModelIndex.SD)));
-                    });
+                    .forEach(editable(config)::putNull);
         }
     }
 
-    private void updateScheduler(ConfigNode config) {
-        String file = ModelIndex.config(ModelIndex.SCHEDULER);
+    private static void updateScheduler(ConfigNode config) {
         if (BetaScheduler.clips(config)) {
             editable(config).put("clip_sample", false);
-            outdated(file, "clip_sample", true, false);
         }
-        int offset = config.integer("steps_offset", 0);
-        if (offset != 1 && config.text("timestep_spacing", "leading").equals("leading")) {
+        if (config.integer("steps_offset", 0) != 1 && config.text("timestep_spacing", "leading").equals("leading")) {
             editable(config).put("steps_offset", 1);
-            outdated(file, "steps_offset", offset, 1);
         }
     }
 
-    private void updateSampleSize(ConfigNode config) {
+    private static void updateSampleSize(ConfigNode config) {
         JsonNode size = config.node().path(SAMPLE_SIZE);
         if (size.isInt()
                 && size.intValue() < MIN_OLD_SAMPLE_SIZE
                 && BEFORE_0_9.matcher(config.text("_diffusers_version", "")).matches()) {
             editable(config).put(SAMPLE_SIZE, MIN_OLD_SAMPLE_SIZE);
-            outdated(ModelIndex.config("unet"), SAMPLE_SIZE, size, MIN_OLD_SAMPLE_SIZE);
         }
-    }
-
-    private void outdated(String file, String key, Object stored, Object used) {
-        hints.add(WarningKind.DIFFUSION_CONFIG_OVERRIDDEN.of(
-                "the model's %s is outdated: %s %s is replaced by %s, as in diffusers"
-                        .formatted(file, key, stored, used)));
     }
 
     private static ObjectNode editable(ConfigNode config) {
@@ -132,10 +102,5 @@ final class ComponentConfigs {
      */
     Map<String, String> changed() {
         return changed;
-    }
-
-    /** Returns a hint to the user for each overridden configuration value that affects sampling. */
-    List<Warning> hints() {
-        return hints;
     }
 }

@@ -59,8 +59,6 @@ final class PipelineReader {
                 .forEach(file -> files.put(file, reader.folder().text(index.stored(file))));
         files.putAll(configs.changed());
         index.hint().ifPresent(hints::add);
-        hints.addAll(configs.hints());
-        variants.hint().filter(any -> reader.random().isEmpty()).ifPresent(hints::add);
         Pipeline pipeline = switch (index.pipeline()) {
             case ModelIndex.SD -> stableDiffusion();
             case ModelIndex.SD3 -> stableDiffusion3();

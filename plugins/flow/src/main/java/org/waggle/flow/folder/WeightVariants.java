@@ -9,11 +9,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
-import org.waggle.common.warning.Warning;
-import org.waggle.common.warning.WarningKind;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.model.ModelFolder;
 
@@ -111,16 +108,5 @@ final class WeightVariants {
                 .map(network -> plain(network).replace(SUFFIX, ""))
                 .flatMap(stem -> Stream.of(stem + "*.*" + SUFFIX, stem + SUFFIX + ".*.json"))
                 .toList();
-    }
-
-    /** Returns a hint that names the variants that are read. */
-    Optional<Warning> hint() {
-        String read = chosen.entrySet().stream()
-                .map(each -> each.getValue() + " for " + each.getKey())
-                .collect(Collectors.joining(", "));
-        return chosen.isEmpty()
-                ? Optional.empty()
-                : Optional.of(WarningKind.WEIGHT_VARIANTS.of(
-                        "the model lacks safetensors weights without a variant, so variants are read: " + read));
     }
 }

@@ -98,11 +98,6 @@ class StableDiffusionFolderTest {
         Scheduler scheduler = shape(model).pipeline().scheduler();
         assertThat(scheduler.levels(2)).map(Level::time).containsExactly(501.0, 1.0, -1.0);
         assertThat(scheduler.clean(scheduler.level(0.5)).limit()).isInfinite();
-        assertThat(model.hints())
-                .map(Warning::message)
-                .satisfiesExactly(
-                        hint -> assertThat(hint).contains("clip_sample true is replaced by false"),
-                        hint -> assertThat(hint).contains("steps_offset 0 is replaced by 1"));
     }
 
     @ParameterizedTest
@@ -116,7 +111,6 @@ class StableDiffusionFolderTest {
         Model model = pipeline.open();
 
         assertThat(shape(model).pipeline().denoiser().latent().width()).isEqualTo(size);
-        assertThat(model.hints()).hasSize(size == 8 ? 0 : 1);
     }
 
     @ParameterizedTest
@@ -169,15 +163,11 @@ class StableDiffusionFolderTest {
         TinyPipeline pipeline = TinyPipeline.create(root);
         Files.copy(root.resolve("text_encoder/model.safetensors"), root.resolve("text_encoder/model.fp16.safetensors"));
         Files.copy(root.resolve(UNET + ".safetensors"), root.resolve(UNET + ".non_ema.safetensors"));
-        assertThat(pipeline.open().hints()).isEmpty();
+        assertThat(new DiffusersFormat().files(pipeline.folder())).noneMatch(file -> file.matches(".*(fp16|non_ema).*"));
 
         pipeline.move(UNET + ".safetensors", UNET + ".fp16.safetensors");
 
-        assertThat(pipeline.open().hints())
-                .map(Warning::message)
-                .singleElement()
-                .asString()
-                .endsWith("fp16 for text_encoder, fp16 for unet");
+        assertThat(pipeline.open().hints()).isEmpty();
         assertThat(new DiffusersFormat().files(pipeline.folder()))
                 .filteredOn(file -> file.endsWith(".safetensors"))
                 .containsExactly(
