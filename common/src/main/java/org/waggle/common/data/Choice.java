@@ -54,7 +54,7 @@ public enum Choice {
     /** Reference policy. */
     REFERENCE("none if the loss needs no reference model, base for an untrained adapter, else initial"),
     /** Importance sampling correction. */
-    CORRECTION("truncated at 2 with stale rollouts and one update per step, else none"),
+    CORRECTION("truncated at 2 with rollouts from vLLM and one update per step, else none"),
     /** Peak learning rate. */
     LEARNING_RATE("for 'auto RATE at WIDTH', RATE × (WIDTH / a decoder's hidden size)^1.5, times 10 with LoRA, at most"
             + " 1e-3; RL has 1.5e-6 at 4096, or 1e-3 from random weights"),

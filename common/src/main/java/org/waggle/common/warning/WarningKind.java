@@ -201,8 +201,6 @@ public enum WarningKind {
     // Recipes, hardware and storage
     NO_UPDATE(
             "A training phase did not change the model: it selected no completion, or its gradient or learning rate was always 0. Look at the rewards in the report, and at the warm-up of a short run."),
-    NO_KL_PENALTY(
-            "A phase optimizes a reward model or an LLM judge without a KL penalty, so the policy may exploit its errors. Set `kl-coefficient`, and evaluate with another reward."),
     GUIDED_SAMPLING(
             "The sampler selects or steers completions, so the policy gradient is biased. Use the plain sampler, or a method that imitates the completions, such as RAFT."),
     REWARD_SKIPPED(

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.waggle.common.recipe.CorrectionRecipe;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.ReferenceRecipe;
@@ -20,7 +21,6 @@ import org.waggle.common.warning.Warning;
 import org.waggle.driver.observe.metrics.MetricsLine;
 import org.waggle.driver.recipe.ShippedRecipe;
 import org.waggle.driver.report.health.Hints;
-import org.waggle.driver.report.health.RewardHacking;
 import org.waggle.driver.run.memory.estimate.JudgePlan;
 import org.waggle.driver.train.phase.Reinforcement;
 import org.waggle.executor.learn.advantage.GeneralizedAdvantage;
@@ -92,26 +92,35 @@ class MethodDefaultsTest {
     }
 
     @Test
-    void ppoAndRlooPenaliseKlUnderALearnedReward() {
+    void everyMethodPenalizesKlUnderALearnedReward() {
         assertThat(List.of(
                         ((ActorCritic) last("ppo", MODEL).objective()).policy(),
                         last("rloo", JUDGE).objective(),
                         last("rloo").objective(),
                         last("{type: rloo, reference: none}", MODEL).objective(),
-                        last("grpo", MODEL).objective()))
+                        last("grpo", MODEL).objective(),
+                        last("{type: grpo, objective: {kl-coefficient: 0}}", MODEL).objective()))
                 .extracting(objective -> ((ClippedRatio) objective).klCoefficient())
-                .containsExactly(0.05, 0.05, 0.0, 0.0, 0.0);
+                .containsExactly(0.05, 0.05, 0.0, 0.0, 0.05, 0.0);
+        assertThat(List.of("dapo", "gspo", "cispo")).allSatisfy(method -> {
+            assertThat(last(method, MODEL).usesReference()).isTrue();
+            assertThat(last(method).usesReference()).isFalse();
+        });
     }
 
     @Test
-    void aLearnedRewardWithoutAKlPenaltyGetsAHint() {
-        assertThat(RewardHacking.hint(read("grpo", MODEL)))
-                .startsWith("phase grpo optimises a learned reward (quality) without a KL penalty");
-        assertThat(RewardHacking.hint(read("raft, gspo", MODEL))).contains("phase raft", "phase gspo");
+    void rolloutsFromAServerAreCorrectedUnlessTheRatiosOfSeveralUpdatesDoThat() {
+        String vllm = "rollouts={type: vllm, urls: ['http://127.0.0.1:1']}";
+        assertThat(last("grpo", vllm).correction()).isEqualTo(new CorrectionRecipe.Truncated(2));
+        assertThat(List.of(last("grpo"), last("gspo", vllm), last("{type: grpo, correction: none}", vllm)))
+                .extracting(PhaseRecipe::correction)
+                .containsOnly(new CorrectionRecipe.None());
+    }
+
+    @Test
+    void aLearnedRewardThatIsOnlyLoggedGetsNoKlPenalty() {
         Recipe logged = read("grpo", MODEL, "rewards.math=math", "phases.grpo.composer.weights={math: 1, quality: 0}");
-        assertThat(List.of(read("grpo"), read("ppo, sample", MODEL), logged))
-                .extracting(RewardHacking::hint)
-                .containsOnly("");
+        assertThat(logged.phases().get(0).usesReference()).isFalse();
     }
 
     @Test

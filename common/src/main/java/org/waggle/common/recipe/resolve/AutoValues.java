@@ -59,7 +59,7 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
             case KL_COEFFICIENT -> Optional.of(plain(training.klCoefficient(), key));
             case VALUE_LEARNING_RATE -> Optional.of(plain(training.valueLearningRate(), key));
             case REFERENCE -> Optional.of(plain(training.reference(), key));
-            case CORRECTION -> Optional.of(training.isStaleWithOneUpdate() ? truncated(key) : plain("none", key));
+            case CORRECTION -> Optional.of(training.needsCorrection() ? truncated(key) : plain("none", key));
             case LEARNING_RATE -> Optional.of(plain(training.learningRate(), key));
             case EVALUATORS -> Optional.of(evaluators(key));
             case BEST -> Optional.of(text(best(), key));

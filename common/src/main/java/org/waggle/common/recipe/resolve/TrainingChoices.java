@@ -7,10 +7,12 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.waggle.common.data.Choice;
+import org.waggle.common.recipe.Components;
 import org.waggle.common.recipe.resolve.DefaultKeys.Undecided;
 import org.waggle.common.recipe.yaml.YamlNode;
 import org.waggle.common.spi.AdvantageEstimator;
 import org.waggle.common.spi.Composer;
+import org.waggle.common.spi.DivergenceObjective;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.Reward;
 
@@ -93,13 +95,15 @@ record TrainingChoices(AutoValues recipe, Undecided key) {
     }
 
     /**
-     * Returns whether the phase trains on stale rollouts with one update per step, and so needs importance sampling
-     * correction. With several updates and no correction, the objective's own importance ratios cover the staleness.
+     * Returns whether the phase needs importance sampling correction, because a server samples with other arithmetic
+     * and perhaps older weights. With several updates per step, the objective's own importance ratios cover that.
      */
-    boolean isStaleWithOneUpdate() {
-        return recipe.at(phase() + ".completions").filter("drawn"::equals).isPresent()
-                && Stream.of("rollouts.staleness", phase() + ".epochs", phase() + ".mini-batches")
-                        .allMatch(this::isOne);
+    boolean needsCorrection() {
+        return isType("rollouts", "vllm")
+                && recipe.at(phase() + ".completions").filter("drawn"::equals).isPresent()
+                && Components.find(read(Objective.class, phase() + ".objective").stream().toList(), DivergenceObjective.class)
+                        .isEmpty()
+                && Stream.of(phase() + ".epochs", phase() + ".mini-batches").allMatch(this::isOne);
     }
 
     private boolean isOne(String path) {

@@ -6,7 +6,6 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.warning.Log;
 import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.report.health.GuidedTraining;
-import org.waggle.driver.report.health.RewardHacking;
 import org.waggle.driver.train.phase.Validation;
 import org.waggle.driver.train.stage.heldout.EvaluationStage;
 import org.waggle.executor.model.Model;
@@ -17,7 +16,6 @@ public final class RecipeWarnings {
 
     /** Reports on a recipe whose dataset is open, given the models of its nodes. */
     public static void report(Recipe opened, List<Model> models, Log log) {
-        WarningKind.NO_KL_PENALTY.ifAny(RewardHacking.hint(opened)).ifPresent(log::warn);
         WarningKind.GUIDED_SAMPLING.ifAny(GuidedTraining.hint(opened)).ifPresent(log::warn);
         SkippedRewards.hints(opened).stream()
                 .map(WarningKind.REWARD_SKIPPED::of)

@@ -1,7 +1,5 @@
 package org.waggle.executor.learn.objective;
 
-import org.waggle.common.data.Auto;
-import org.waggle.common.data.Choice;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.spi.TokenArrays;
@@ -30,11 +28,7 @@ public record ClippedRatio(
         @Default("0.2") @Doc("Upper clip range, > 0: the importance ratio is clipped at 1 + clip-high.")
         double clipHigh,
 
-        @Auto(Choice.KL_COEFFICIENT)
-        @Doc("KL coefficient (beta), >= 0; 0 needs no reference model. auto is 0.05 with a reward model or an LLM"
-                + " judge, else 0.")
         double klCoefficient,
-
         boolean klBiasCorrection,
         KlEstimator klEstimator)
         implements TokenObjective, AdvantageWeighted, KlPenalized {

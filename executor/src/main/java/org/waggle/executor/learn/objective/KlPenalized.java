@@ -1,12 +1,14 @@
 package org.waggle.executor.learn.objective;
 
+import org.waggle.common.data.Auto;
+import org.waggle.common.data.Choice;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.spi.Objective;
 
 /** An objective with an optional {@link KlPenalty}, which is all that it needs a reference policy for. */
 interface KlPenalized extends Objective {
-    @Default("0")
+    @Auto(Choice.KL_COEFFICIENT)
     @Doc("KL coefficient (beta), >= 0; 0 needs no reference model.")
     double klCoefficient();
 

@@ -9,4 +9,4 @@ keys:
   composer: {type: weighted-sum, weights: {extrinsic: 10, intrinsic: 0.4}}
   advantage: gae
   selector: all
-  objective: {type: actor-critic, policy: {type: clipped-ratio, kl-coefficient: auto}}
+  objective: {type: actor-critic, policy: clipped-ratio}

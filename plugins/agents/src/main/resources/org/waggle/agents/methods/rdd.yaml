@@ -8,4 +8,4 @@ keys:
   rewards: {extrinsic: environment, intrinsic: rdd}
   advantage: gae
   selector: all
-  objective: {type: actor-critic, policy: {type: clipped-ratio, kl-coefficient: auto}}
+  objective: {type: actor-critic, policy: clipped-ratio}

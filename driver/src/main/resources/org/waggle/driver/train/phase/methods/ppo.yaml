@@ -11,4 +11,4 @@ keys:
   advantage: gae
   selector: all
   epochs: 4
-  objective: {type: actor-critic, policy: {type: clipped-ratio, kl-coefficient: auto}}
+  objective: {type: actor-critic, policy: clipped-ratio}

@@ -5,4 +5,3 @@ status: recommended
 keys:
   type: rl
   advantage: leave-one-out
-  objective: {type: clipped-ratio, kl-coefficient: auto}
