@@ -29,13 +29,12 @@ phases:
       judge: *judge
       task:
         type: query
-        # The id keeps repeated completions, which are mostly the correct ones, from being dropped as duplicates.
-        columns: {prompt: prompt, completion: completion, answer: answer, label: label, id: id}
+        columns: {prompt: prompt, completion: completion, answer: answer, label: label}
         sql: |-
-          SELECT prompt, completion, answer, reward = 1 AS label, concat(group_id, '-', sample) AS id
+          SELECT prompt, completion, answer, reward = 1 AS label
           FROM rollouts
           WHERE completion RLIKE r'\S'
-          ORDER BY id
+          ORDER BY group_id, sample
     optimizer: {learning-rate: 2e-3, beta2: 0.95, schedule: {shape: cosine, warm-up: 10}}
     evaluate-every: 0
   - type: grpo

@@ -2,6 +2,7 @@
 
 import json
 import re
+from collections import Counter
 from collections.abc import Callable
 from contextlib import suppress
 from functools import cache
@@ -243,6 +244,5 @@ def test_a_row_is_the_same_in_every_container(
     for (waggle, rows), container in cases:
         folder = tmp_path_factory.mktemp(container)
         read = waggle.of_source(spark, _source(container, rows, spark, folder), rows[0], str(folder / "snapshot"))
-        with intended("duplicate-rows"):
-            wanted = {tuple(_expected(row, tokenizer)) for row in rows}
-        assert {tuple(_view(sequences, tokenizer, rows[0])) for sequences in read} == wanted, (container, rows)
+        wanted = Counter(tuple(_expected(row, tokenizer)) for row in rows)
+        assert Counter(tuple(_view(sequences, tokenizer, rows[0])) for sequences in read) == wanted, (container, rows)

@@ -90,7 +90,7 @@ class PromptImagesIT {
         binaryFile | named_struct('bytes', content, 'path', 'gone.png')
         image      | image
         """)
-    void theSnapshotHoldsTheFilesAndDropsOnlyEqualOnes(String source, String column) throws IOException {
+    void theSnapshotHoldsTheFilesAndTellsQuestionsApartByThem(String source, String column) throws IOException {
         SharedSpark.session().read().format(source).load(photos().toString()).createOrReplaceTempView("photos");
 
         SnapshotTask snapshot =
@@ -98,12 +98,13 @@ class PromptImagesIT {
         Files.move(photos(), folder.resolve("moved"));
 
         List<Problem> problems = snapshot.problems().toList();
-        assertThat(log).contains("data: 4 rows: 3 to train on, 0 held out, 1 dropped as duplicates");
-        assertThat(problems).extracting(Problem::id).hasSize(3).doesNotHaveDuplicates();
+        assertThat(log).contains("data: 4 rows: 4 to train on, 0 held out");
+        assertThat(problems.stream().map(Problem::id).distinct()).hasSize(3);
         assertThat(problems.stream()
                         .flatMap(problem -> ProblemImages.of(problem).stream())
                         .map(Base64.getEncoder()::encodeToString))
-                .containsExactlyInAnyOrderElementsOf(files);
+                .hasSize(3)
+                .hasSameElementsAs(files);
     }
 
     @Test

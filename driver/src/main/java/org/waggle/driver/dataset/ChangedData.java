@@ -34,6 +34,7 @@ import org.waggle.driver.dataset.source.DataOrigin;
 import org.waggle.driver.dataset.source.DataOrigins;
 import org.waggle.driver.dataset.source.SourceFile;
 import org.waggle.driver.dataset.validation.RequiredColumns;
+import org.waggle.driver.dataset.validation.RowStatus;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.OnExecutor;
 import org.waggle.driver.spark.files.DriverFiles;
@@ -74,15 +75,26 @@ public record ChangedData(JavaSparkContext spark, RunFolder run, Log log) {
             return List.of();
         }
         try {
-            return mayDiffer(rows, stored) ? differences(recipe, task, required, stored) : List.of();
+            if (!mayDiffer(rows, stored)) {
+                return List.of();
+            }
+            // No new snapshot would equal one whose repeats were dropped.
+            return SnapshotManifest.read(storage(), stored).orElseThrow().counts().containsKey(RowStatus.DUPLICATE)
+                    ? uncompared(rows, "its repeated rows were not stored", "")
+                    : differences(recipe, task, required, stored);
         } catch (RunException e) {
             if (e.kind() == FailureKind.STOPPED) {
                 throw e;
             }
-            return List.of(WarningKind.RESUMED_WITHOUT_COMPARISON.of(
-                    "%s may have changed, and cannot be read now. Resuming continues with the rows that %s stored. %s"
-                            .formatted(Table.described(rows.path()), Storage.shown(run.root()), e.marked())));
+            return uncompared(rows, "cannot be read now", e.marked());
         }
+    }
+
+    private List<Warning> uncompared(RowTask rows, String reason, String detail) {
+        return List.of(WarningKind.RESUMED_WITHOUT_COMPARISON.of(
+                "%s may have changed, and %s. Resuming continues with the rows that %s stored. %s"
+                        .formatted(Table.described(rows.path()), reason, Storage.shown(run.root()), detail)
+                        .strip()));
     }
 
     private List<Warning> differences(Recipe recipe, Task task, RequiredColumns required, Path stored) {

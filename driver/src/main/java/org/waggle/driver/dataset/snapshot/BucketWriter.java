@@ -20,26 +20,26 @@ import org.waggle.driver.dataset.validation.ValidatedRows;
  * arrive sorted by question, then with held-out rows first, then by content.
  *
  * @param folder the snapshot folder
- * @param deduplicates whether to drop duplicates, and training rows that are also held out
+ * @param separatesSplits whether to drop the training rows whose question is also held out
  * @param packers the packer of each split that uses sequence packing
  * @param written counts the rows for the display of progress
  */
 record BucketWriter(
         SerializableStorage hadoop,
         String folder,
-        boolean deduplicates,
+        boolean separatesSplits,
         Map<RowStatus, Packer> packers,
         LongAccumulator written)
         implements MapPartitionsFunction<Row, Row> {
     @Override
     public Iterator<Row> call(Iterator<Row> rows) {
-        DuplicateDetector duplicates = new DuplicateDetector();
+        HeldOutOverlap overlap = new HeldOutOverlap();
         try (BucketFiles files = new BucketFiles(hadoop.open(), new Path(folder), packers)) {
             while (rows.hasNext()) {
                 Row row = rows.next();
                 requireOwnBucket(row);
                 written.add(1);
-                files.add(deduplicates ? duplicates.status(row) : ValidatedRows.status(row), row);
+                files.add(separatesSplits ? overlap.status(row) : ValidatedRows.status(row), row);
             }
             return files.finish().iterator();
         } catch (IOException e) {

@@ -25,7 +25,7 @@ public final class DataCounts {
                 + (dropped.example().isEmpty() ? "" : ", as in " + dropped.example());
     }
 
-    /** Returns a summary such as {@code 12 rows: 9 to train on, 2 held out, 1 dropped as duplicates}. */
+    /** Returns a summary such as {@code 12 rows: 9 to train on, 2 held out, 1 dropped as too long}. */
     public static String of(Map<RowStatus, Long> counts) {
         long rows = counts.values().stream().mapToLong(Long::longValue).sum();
         List<String> parts = new ArrayList<>();

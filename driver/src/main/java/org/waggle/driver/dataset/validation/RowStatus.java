@@ -13,7 +13,7 @@ public enum RowStatus {
     /** A row to imitate whose completion is empty text. */
     EMPTY_COMPLETION("dropped for an empty completion"),
 
-    /** A duplicate of another row. */
+    /** A repeat of another row. Only stored snapshots count such rows. */
     DUPLICATE("dropped as duplicates"),
     /** A training row whose question is also in the held-out set. */
     IN_HELD_OUT("dropped as held out elsewhere"),

@@ -18,7 +18,7 @@ import org.waggle.executor.text.tokenizer.ReservedExtra;
 
 /** The schema and factory methods of validated dataset rows, as Spark shuffles them. */
 public final class ValidatedRows {
-    /** The name of the row's {@link RowStatus}, which deduplication and decontamination may still change. */
+    /** The name of the row's {@link RowStatus}, which overlap with the held-out set may still change. */
     public static final String STATUS = "fate";
 
     /** The column with the row's hash partition in the dataset snapshot, which selects its output file. */

@@ -21,12 +21,12 @@ public sealed interface Preprocessing extends Component {
 
     /** Tokenizes rows and builds their loss masks by Waggle's own rules, rather than TRL's. */
     @Doc(
-            "Drops duplicates, gives text prompts the chat template, and trains on the tokens that the model would generate.")
+            "Gives text prompts the chat template, and trains on the tokens that the model would generate.")
     record Standard() implements Preprocessing {}
 
     /** Tokenizes rows and builds their loss masks as TRL's trainers do. */
     @Doc(
-            "Reads rows as TRL's trainers do: keeps duplicates and rows that are also held out, gives strings no chat template, and tokenizes prompt and completion together.")
+            "Reads rows as TRL's trainers do: keeps rows that are also held out, gives strings no chat template, and tokenizes prompt and completion together.")
     record Trl(
             @Default("true") @Doc("Whether SFT masks the prompt of a row that has a completion column.")
             boolean completionOnlyLoss,

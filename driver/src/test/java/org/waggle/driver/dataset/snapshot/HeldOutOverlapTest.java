@@ -11,7 +11,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.driver.dataset.validation.RowStatus;
 import org.waggle.driver.dataset.validation.ValidatedRows;
 
-class DuplicateDetectorTest {
+class HeldOutOverlapTest {
     private static Row row(String prompt, String answer, boolean heldOut) {
         return withSchema(ValidatedRows.problem(new Problem("id", prompt, answer, Map.of()), heldOut, 1));
     }
@@ -25,8 +25,8 @@ class DuplicateDetectorTest {
     }
 
     @Test
-    void duplicatesAndWhatIsHeldOutElsewhereAreFoundByTheRowBefore() {
-        DuplicateDetector duplicates = new DuplicateDetector();
+    void repeatsStayAndTrainingRowsWithAHeldOutQuestionGo() {
+        HeldOutOverlap overlap = new HeldOutOverlap();
         List<Row> sorted = List.of(
                 withSchema(ValidatedRows.counted(RowStatus.TOO_LONG)),
                 row("a", "1", true),
@@ -37,15 +37,15 @@ class DuplicateDetectorTest {
                 row("b", "1", false),
                 row("b", "2", false));
 
-        assertThat(sorted.stream().map(duplicates::status))
+        assertThat(sorted.stream().map(overlap::status))
                 .containsExactly(
                         RowStatus.TOO_LONG,
                         RowStatus.HELD_OUT,
-                        RowStatus.DUPLICATE,
+                        RowStatus.HELD_OUT,
                         RowStatus.IN_HELD_OUT,
                         RowStatus.IN_HELD_OUT,
                         RowStatus.TRAIN,
-                        RowStatus.DUPLICATE,
+                        RowStatus.TRAIN,
                         RowStatus.TRAIN);
     }
 }
