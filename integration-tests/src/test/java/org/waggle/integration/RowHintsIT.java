@@ -190,17 +190,16 @@ class RowHintsIT {
     }
 
     @Test
-    void classIndicesAsTargetsAreReported() throws IOException {
+    void classesAreTrainedAndGradedByTheirNames() throws IOException {
         Metadata classes = Metadata.fromJson("{\"waggle.classes\": [\"even\", \"odd\"]}");
         SharedSpark.session()
                 .sql("select 'Hi' as question, 1 as answer")
                 .withMetadata("answer", classes)
                 .createOrReplaceGlobalTempView("indices");
         String task = "{type: table, name: global_temp.indices, held-out: 0}";
-        String hint = "hint: column 'answer' holds class indices, so the model learns to write 0 instead of 'even'";
-        assertThat(shown(task, "sft")).contains(hint);
-        assertThat(shown(task, GRPO, "rewards.r=exact-match")).contains(hint);
-        assertThat(shown(task, GRPO)).doesNotContain("hint");
+        assertThat(shown(task, "sft")).contains("[[odd").doesNotContain("hint");
+        assertThat(shown(task, GRPO, "rewards.r=exact-match")).contains("odd");
+        assertThat(shown(task, GRPO)).doesNotContain("odd");
     }
 
     @Test

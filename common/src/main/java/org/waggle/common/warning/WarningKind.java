@@ -33,8 +33,6 @@ public enum WarningKind {
             "Rows with an empty completion are dropped, and there is more than one for 20 training rows. Check which column `task.columns` takes as the completion."),
     UNAPPLIED_ATTENTION_MASK(
             "Tokenized rows have an `attention_mask` with zeros, which is not applied, so the padding is part of the examples. Store the rows without padding."),
-    CLASS_INDICES(
-            "The answer column holds the indices of a `ClassLabel`, so the model learns to write numbers. Map it to a new column with `ClassLabel.int2str`."),
     STRUCTURE_AS_TEXT(
             "A list or an object reaches the model as text, usually with its brackets and quotes. Name one item in `task.columns`, as in `answer.0`, give a conversation the role `messages`, or build the text with a template or SQL."),
     HIDDEN_NAMES(

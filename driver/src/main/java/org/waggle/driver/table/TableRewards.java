@@ -22,7 +22,9 @@ import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.RewardRecipe;
 import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.source.ClassLabels;
 import org.waggle.driver.dataset.source.Source;
+import org.waggle.driver.dataset.validation.NamedClasses;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.run.resolve.LazySpark;
 import org.waggle.driver.run.resolve.RunResolutionContext;
@@ -87,7 +89,7 @@ public record TableRewards(String reward, String prediction, String input, Strin
         Broadcast<RowRewards> work = Transfers.broadcast(
                 spark,
                 new RowRewards(
-                        source.decoder(),
+                        NamedClasses.of(source.decoder(), roles, required, ClassLabels.of(given.schema())),
                         TableRoles.rows(roles, true, new PromptRecipe.Plain()),
                         required,
                         ScoreWorker.of(recipe, REWARD_SECONDS, FailedReward.STOP, new Seed(0))

@@ -227,7 +227,7 @@ public record Snapshot(
         observed.declare(source.declared());
         RowValidator validator = new RowValidator(
                 settings,
-                content().decoder(storage(), settings, source, origin),
+                content().decoder(storage(), settings, required, source, origin),
                 model == null ? null : Transfers.broadcast(spark, model),
                 hadoop(),
                 required,
@@ -319,7 +319,6 @@ public record Snapshot(
     }
 
     private List<Warning> warnings(List<DataOrigin> sources, Map<RowStatus, Long> counts) {
-        DataOrigin trained = sources.get(0);
         String benchmarks = settings.decontaminate() instanceof Decontamination.NGrams grams ? grams.benchmarks() : "";
         return Stream.of(
                         sources.stream()
@@ -327,7 +326,7 @@ public record Snapshot(
                                 .distinct()
                                 .toList(),
                         new EvaluationQuestions(this).warnings(benchmarks),
-                        observed.warnings(settings, required, storage(), trained, RowLocation.resolver(spark)),
+                        observed.warnings(settings, required, RowLocation.resolver(spark)),
                         rules().map(rules -> rules.columnHints(observed.merged()))
                                 .orElse(List.of()),
                         rules().map(rules -> rules.fileHints(storage(), sources))

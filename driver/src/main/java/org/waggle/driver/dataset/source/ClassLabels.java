@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.types.StructField;
+import org.apache.spark.sql.types.StructType;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.reader.LineDecoder;
 import org.waggle.driver.dataset.reader.ParquetFiles;
@@ -37,12 +38,7 @@ public record ClassLabels(Map<String, List<String>> names) {
     /** Returns the class names of Parquet files, of a {@code save_to_disk} folder, or of a table made in Python. */
     public static ClassLabels of(Storage storage, RowTask settings, DataOrigin origin) {
         if (origin instanceof DataOrigin.Rows table) {
-            return new ClassLabels(Stream.of(table.rows().schema().fields())
-                    .filter(field -> field.metadata().contains(KEY))
-                    .collect(Collectors.toMap(
-                            StructField::name,
-                            field -> List.of(field.metadata().getStringArray(KEY)),
-                            (first, second) -> first)));
+            return of(table.rows().schema());
         }
         if (settings instanceof Dataset dataset
                 && origin instanceof DataOrigin.Files files
@@ -50,6 +46,16 @@ public record ClassLabels(Map<String, List<String>> names) {
             return read(storage, dataset.format(), files.found().get(0).getPath());
         }
         return new ClassLabels(Map.of());
+    }
+
+    /** Returns the class names of a table made in Python. */
+    public static ClassLabels of(StructType table) {
+        return new ClassLabels(Stream.of(table.fields())
+                .filter(field -> field.metadata().contains(KEY))
+                .collect(Collectors.toMap(
+                        StructField::name,
+                        field -> List.of(field.metadata().getStringArray(KEY)),
+                        (first, second) -> first)));
     }
 
     /** Returns the class names stored with a data file. */

@@ -5,33 +5,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.waggle.common.message.Term;
-import org.waggle.driver.dataset.format.DatasetFormats;
 import org.waggle.driver.dataset.schema.ColumnPath;
 import org.waggle.driver.dataset.schema.ColumnTemplate;
-import org.waggle.driver.dataset.schema.Schema;
-import org.waggle.driver.dataset.source.ClassLabels;
 import org.waggle.driver.dataset.unread.ColumnName;
 import org.waggle.executor.prompt.task.RowTask;
 
 /** Advises on the column that holds the answer. */
-record ColumnHints(RowTask settings, RequiredColumns required, Schema schema) {
-    /** Returns a hint if the model must write the index of a class, which no prompt explains as a choice. */
-    Optional<String> classIndices(ClassLabels classes) {
-        boolean isChoice = DatasetFormats.hasChoices(settings.columns());
-        boolean isTarget = required.consumers().imitate()
-                || required.consumers().train().rewards().values().stream().anyMatch(Consumers::needsAnswer);
-        return Stream.of(RowTask.COMPLETION, RowTask.ANSWER)
-                .flatMap(role -> schema.find(settings.columns().getOrDefault(role, "")).stream())
-                .filter(column -> isTarget && !isChoice)
-                .flatMap(column -> classes.names().getOrDefault(column, List.of()).stream()
-                        .limit(1)
-                        .map(first -> ("column '%s' holds class indices, so the model learns to write 0 instead of"
-                                        + " '%s' (for the names, map it to a new column with ClassLabel.int2str)")
-                                .formatted(column, first)))
-                .findFirst();
-    }
+final class ColumnHints {
+    private ColumnHints() {}
 
     /** Suggests an answer column: an unused column that is named like a class label, or else the only unused column. */
     static Optional<String> answerCandidate(RowTask settings, List<String> names) {

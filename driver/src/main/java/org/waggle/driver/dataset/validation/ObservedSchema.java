@@ -16,15 +16,11 @@ import org.apache.spark.util.CollectionAccumulator;
 import org.apache.spark.util.LongAccumulator;
 import org.apache.spark.util.TaskCompletionListener;
 import org.waggle.common.storage.CellJson;
-import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
-import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.dataset.format.PromptImageColumn;
 import org.waggle.driver.dataset.reader.RowLocation;
 import org.waggle.driver.dataset.scan.ScanProgress;
 import org.waggle.driver.dataset.schema.Schema;
-import org.waggle.driver.dataset.source.ClassLabels;
-import org.waggle.driver.dataset.source.DataOrigin;
 import org.waggle.driver.dataset.unread.UnreadColumns;
 import org.waggle.executor.prompt.task.RowTask;
 
@@ -79,22 +75,13 @@ public record ObservedSchema(
      *
      * @param locations a {@link RowLocation#resolver}
      */
-    public List<Warning> warnings(
-            RowTask settings,
-            RequiredColumns required,
-            Storage storage,
-            DataOrigin train,
-            Function<Row, String> locations) {
+    public List<Warning> warnings(RowTask settings, RequiredColumns required, Function<Row, String> locations) {
         Consumers consumers = required.consumers();
         PartitionSurvey survey = survey(settings);
         List<Warning> warnings = unread(survey, settings, consumers, locations);
         survey.prompts().warning().ifPresent(warnings::add);
         warnings.addAll(survey.rewards().warnings(settings, consumers.train().rewards()));
         warnings.addAll(survey.labels().warnings(consumers.phases()));
-        new ColumnHints(settings, required, merged())
-                .classIndices(ClassLabels.of(storage, settings, train))
-                .map(WarningKind.CLASS_INDICES::of)
-                .ifPresent(warnings::add);
         warnings.addAll(survey.hints().warnings(locations));
         return warnings;
     }

@@ -15,6 +15,7 @@ import org.waggle.driver.dataset.source.MediaReferences;
 import org.waggle.driver.dataset.source.Source;
 import org.waggle.executor.prompt.task.DataFormat;
 import org.waggle.executor.prompt.task.Dataset;
+import org.waggle.executor.prompt.task.Preprocessing;
 import org.waggle.executor.prompt.task.RowTask;
 
 /** What the rows of a dataset hold. */
@@ -44,11 +45,15 @@ public enum RowContent {
     }
 
     /** Returns the decoder of a source's rows. */
-    public RowDecoder decoder(Storage storage, RowTask settings, Source source, DataOrigin origin) {
+    public RowDecoder decoder(
+            Storage storage, RowTask settings, RequiredColumns required, Source source, DataOrigin origin) {
+        RowDecoder text = this != MEDIA && settings.preprocessing() instanceof Preprocessing.Standard
+                ? NamedClasses.of(
+                        source.decoder(), settings.columns(), required, ClassLabels.of(storage, settings, origin))
+                : source.decoder();
         return switch (this) {
-            case TEXT -> source.decoder();
-            case TEXT_WITH_IMAGES ->
-                new ImageRows(source.decoder(), settings.columns(), new MediaReferences(storage, settings));
+            case TEXT -> text;
+            case TEXT_WITH_IMAGES -> new ImageRows(text, settings.columns(), new MediaReferences(storage, settings));
             case MEDIA ->
                 new MediaRows(
                         source.decoder(),
