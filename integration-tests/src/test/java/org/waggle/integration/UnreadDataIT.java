@@ -294,14 +294,8 @@ class UnreadDataIT {
     }
 
     @Test
-    void dataFilesThatArePassedOverOrLookHeldOutAreReported() throws IOException {
-        for (String name : List.of(
-                "a/train.jsonl",
-                "a/part2.jsonl",
-                "a/more/b.jsonl",
-                "a/test.jsonl",
-                "b/rows.jsonl",
-                "b/holdout.jsonl")) {
+    void dataFilesThatArePassedOverAreReported() throws IOException {
+        for (String name : List.of("a/train.jsonl", "a/part2.jsonl", "a/more/b.jsonl", "a/test.jsonl")) {
             rows(name, PLAIN);
         }
         data.file("a/extra.csv", "question,answer", "Hi,1");
@@ -315,10 +309,6 @@ class UnreadDataIT {
         assertThat(warning(WarningKind.UNREAD_FILES))
                 .contains("part2.jsonl (", "more/b.jsonl (", "extra.csv (", "sheet.xlsx (", "system_prompt.txt (")
                 .doesNotContain("test.jsonl", "lengths.json", "prepare", "requirements", "shop");
-        data.shown(task("b"), GRPO);
-        assertThat(warning(WarningKind.HELD_OUT_FILES_TRAINED))
-                .contains("holdout.jsonl")
-                .doesNotContain("rows.jsonl");
     }
 
     @Test

@@ -23,8 +23,6 @@ public enum WarningKind {
             "A dataset has several configurations and no default, so only the first is read. Give a pattern such as `math/*/train*` to read all, or one configuration's folder."),
     UNREAD_FILES(
             "A dataset's folder has data files that are in no split that is read, or files of another format. Give a pattern of the files to read, or join them with SQL."),
-    HELD_OUT_FILES_TRAINED(
-            "Some of the training files are named like a validation or test split. Name only the training files in `task.path`, and the others in `task.held-out`."),
     PROMPTS_ALSO_HELD_OUT(
             "Most training rows are dropped because the held-out set has their prompt. If the rows differ in what the reward reads, keep them with `task.preprocessing: trl`."),
     MANY_UNUSABLE_ROWS(
@@ -143,8 +141,6 @@ public enum WarningKind {
             "Batch inference leaves a column out of the prompts, because the model was trained without it. Join it to the prompt's column to include it."),
     AMBIGUOUS_SCORED_COLUMN(
             "`score` reads the column `answer`, although training would read another. Name the column with `reply=`."),
-    SKIPPED_INFERENCE_FILES(
-            "The folder given for batch inference has data files that are not read, such as a test split. Pass a file's path to read it."),
 
     // Rewards and training
     CONSTANT_REWARD(

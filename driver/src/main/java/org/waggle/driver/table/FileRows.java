@@ -1,7 +1,6 @@
 package org.waggle.driver.table;
 
 import java.util.Iterator;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.StreamSupport;
@@ -13,14 +12,12 @@ import org.apache.spark.sql.SparkSession;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
-import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.dataset.reader.RowDecoder;
 import org.waggle.driver.dataset.reader.RowLocation;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.source.DataOrigin;
 import org.waggle.driver.dataset.source.DataOrigins;
 import org.waggle.driver.dataset.source.FileSchemaInference;
-import org.waggle.driver.dataset.source.FileSummary;
 import org.waggle.driver.dataset.source.MediaReferences;
 import org.waggle.driver.dataset.source.ParquetRows;
 import org.waggle.driver.dataset.source.Source;
@@ -30,7 +27,7 @@ import org.waggle.executor.prompt.task.BadRowAction;
 import org.waggle.executor.prompt.task.DataFormat;
 import org.waggle.executor.prompt.task.RowTask;
 
-/** The rows of the data files that training would read from a path. */
+/** The rows of a path's data files, of all splits. */
 public final class FileRows {
     private final SparkSession spark;
     private final String path;
@@ -39,7 +36,7 @@ public final class FileRows {
     private final DataOrigin files;
 
     /**
-     * Finds the data files, and prints a hint if the path also has unused files, such as a test split.
+     * Finds the data files.
      *
      * @throws RunException if there are no data files
      */
@@ -49,12 +46,8 @@ public final class FileRows {
         this.path = path;
         this.origins = new DataOrigins(spark, storage);
         this.format = new FileSchemaInference(storage, path).format();
-        this.files = origins.files(path, format);
+        this.files = origins.allSplits(path, format);
         files.warnings().forEach(InferenceHints::print);
-        FileSummary.of(storage, task(Map.of(RowTask.PROMPT, RowTask.PROMPT)), files, List.of(), false)
-                .skipped()
-                .forEach(line -> InferenceHints.print(
-                        WarningKind.SKIPPED_INFERENCE_FILES.of(line + "; pass the path of a file to read it")));
     }
 
     /** Whether the files declare the types of their columns, so that {@link #table} can read them. */

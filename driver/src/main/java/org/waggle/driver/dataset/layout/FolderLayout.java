@@ -6,7 +6,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.waggle.driver.dataset.layout.DataFile.Use;
 import org.waggle.driver.dataset.layout.DatasetCard.Config;
@@ -57,6 +59,28 @@ public record FolderLayout(DataFormat format, List<Config> declared) {
                                     uses.getOrDefault(split, Use.OTHER_SPLIT),
                                     split.name().isEmpty() ? "" : split.name() + " split",
                                     split.name());
+                })
+                .toList();
+    }
+
+    /**
+     * Marks the validation and test files among those that a pattern matches. If it matches no others, they are meant.
+     *
+     * @param names the path of each file below the folder that holds all matches
+     */
+    public static List<DataFile> assignMatches(List<DataFile> files, Function<DataFile, String> names) {
+        Function<DataFile, SplitName> split = names.andThen(SplitName::of);
+        Set<SplitName> splits = files.stream().map(split).collect(Collectors.toSet());
+        if (splits.stream().allMatch(SplitName::isHeldOut)) {
+            return files;
+        }
+        Map<SplitName, Use> uses = uses(splits);
+        return files.stream()
+                .map(file -> {
+                    SplitName own = split.apply(file);
+                    return own.isHeldOut()
+                            ? file.as(uses.getOrDefault(own, Use.OTHER_SPLIT), own.name() + " split", own.name())
+                            : file;
                 })
                 .toList();
     }

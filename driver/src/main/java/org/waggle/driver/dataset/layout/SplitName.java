@@ -17,12 +17,13 @@ import java.util.stream.Stream;
 public record SplitName(String name) {
     private static final Pattern SHARD = Pattern.compile("(?:^|/)(\\w+)-[0-9]{5}-of-[0-9]{5}[^/]*$");
     private static final Pattern SEPARATORS = Pattern.compile("[-._ =0-9]+");
+    private static final Pattern HOLD_OUT = Pattern.compile("(?i)h[eo]ld[-_ ]?out");
 
     /** The standard splits, each with its keywords. */
     public enum Kind {
         TRAIN("train|training"),
         VALIDATION("validation|valid|dev|val"),
-        TEST("test|testing|eval|evaluation");
+        TEST("test|testing|eval|evaluation|holdout");
 
         private final Pattern keywords;
 
@@ -73,7 +74,7 @@ public record SplitName(String name) {
      */
     private static Optional<Kind> kind(String text) {
         return SEPARATORS
-                .splitAsStream(text)
+                .splitAsStream(HOLD_OUT.matcher(text).replaceAll("holdout"))
                 .flatMap(word -> Stream.of(Kind.values())
                         .filter(kind -> kind.keywords.matcher(word).matches()))
                 .reduce((earlier, later) -> later);

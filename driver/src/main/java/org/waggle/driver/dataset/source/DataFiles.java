@@ -37,7 +37,7 @@ import org.waggle.driver.dataset.layout.StreamLogs;
 import org.waggle.executor.prompt.task.DataFormat;
 
 /**
- * Finds the files of a path: a file, a folder or a pattern. Only folders have splits; see {@link FolderLayout}. Results
+ * Finds the files of a path: a file, a folder or a pattern. {@link FolderLayout} assigns their splits. Results
  * are sorted by path, and a path that does not exist is a {@link RunException}.
  */
 public record DataFiles(Storage storage, DataFormat format) {
@@ -142,13 +142,15 @@ public record DataFiles(Storage storage, DataFormat format) {
         if (format == DataFormat.IMAGES) {
             return images(path).files();
         }
-        List<DataFile> files = new ArrayList<>();
-        for (FileStatus status : matches(path)) {
-            files.addAll(
-                    status.isDirectory()
-                            ? inside(path, status)
-                            : List.of(new DataFile(status, status.getPath().getName(), Use.TRAIN, "", "")));
-        }
+        List<FileStatus> matches = matches(path);
+        Path root = root(matches);
+        List<DataFile> files = new ArrayList<>(FolderLayout.assignMatches(
+                matches.stream()
+                        .filter(status -> !status.isDirectory())
+                        .map(status -> new DataFile(status, status.getPath().getName(), Use.TRAIN, "", ""))
+                        .toList(),
+                file -> name(root, file.status())));
+        matches.stream().filter(FileStatus::isDirectory).forEach(folder -> files.addAll(inside(path, folder)));
         // The alternatives of a pattern may overlap, as in {en/*,*/train.jsonl}.
         Set<Map.Entry<Path, Use>> seen = new HashSet<>();
         files.removeIf(file -> !seen.add(Map.entry(file.status().getPath(), file.use())));

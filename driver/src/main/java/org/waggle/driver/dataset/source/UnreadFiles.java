@@ -20,7 +20,7 @@ import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.executor.prompt.task.DataFormat;
 import org.waggle.executor.prompt.task.Dataset;
 
-/** Reports the files of a text dataset that are passed over though they look like training data, and the reverse. */
+/** Reports the files of a text dataset that are passed over though they look like training data. */
 public record UnreadFiles(Storage storage, Dataset settings) {
     private static final Pattern OTHER_DATA = Pattern.compile(
             "(?is).*(\\.(xls[xmb]?|ods|zip|tar|tgz|7z|xz|avro|orc|feather|pkl)|\\.tar\\.\\w+|train[^/]*\\.txt)");
@@ -32,8 +32,6 @@ public record UnreadFiles(Storage storage, Dataset settings) {
 
     /** Splits for another stage of training, as UltraChat and UltraFeedback have them. */
     private static final Pattern STAGE = Pattern.compile("train_(sft|prefs|gen)");
-
-    private static final Pattern HELD_OUT = Pattern.compile("(?is).*h[eo]ld[-_ ]?out.*");
 
     /** Returns the warnings, given where the rows come from: the training rows first. */
     public List<Warning> warnings(List<DataOrigin> origins) {
@@ -53,7 +51,7 @@ public record UnreadFiles(Storage storage, Dataset settings) {
                 rest.stream().filter(file -> file.use() == Use.TRAIN).toList();
         return trained.isEmpty()
                 ? List.of()
-                : Stream.of(configurations(rest, trained.get(0)), skipped(rest, trained), heldOut(trained))
+                : Stream.of(configurations(rest, trained.get(0)), skipped(rest, trained))
                         .flatMap(Optional::stream)
                         .toList();
     }
@@ -107,7 +105,7 @@ public record UnreadFiles(Storage storage, Dataset settings) {
                 file.note().isEmpty()
                         || (!file.group().isEmpty()
                                 && !STAGE.matcher(file.group()).matches()
-                                && !isHeldOut(file.group()));
+                                && !SplitName.of(file.group()).isHeldOut());
             // An Iceberg table keeps JSON and Avro files in its metadata folder.
             case NO_DATA ->
                 !settings.format().fits(file.name())
@@ -142,23 +140,5 @@ public record UnreadFiles(Storage storage, Dataset settings) {
 
     private static String folder(DataFile file) {
         return file.name().substring(0, file.name().lastIndexOf('/') + 1);
-    }
-
-    /** A test file that is given alone is meant. */
-    private static Optional<Warning> heldOut(List<DataFile> trained) {
-        List<String> names = trained.stream()
-                .filter(file -> file.note().isEmpty() && isHeldOut(file.name()))
-                .map(DataFile::name)
-                .toList();
-        return Optional.of(names)
-                .filter(any -> !any.isEmpty() && any.size() < trained.size())
-                .map(any -> WarningKind.HELD_OUT_FILES_TRAINED.of(
-                        ("files that are named like a held-out split, but are trained on: %s."
-                                        + " Name only the training files as the data's path, and these in task.held-out")
-                                .formatted(Quote.listed(names))));
-    }
-
-    private static boolean isHeldOut(String name) {
-        return HELD_OUT.matcher(name).matches() || SplitName.of(name).isHeldOut();
     }
 }
