@@ -14,6 +14,8 @@ final class CommonColumns {
     /** The start of a path into the request that NeMo Gym stores in each row. */
     static final String REQUEST = "responses_create_params.";
 
+    static final List<String> PROMPTS = List.of("prompt", "question", "problem", "instruction", "text", "query");
+
     static final List<String> ANSWERS = List.of(
             "reward_model.ground_truth",
             "reward_spec.ground_truth",
@@ -45,7 +47,7 @@ final class CommonColumns {
 
     private static void assignPrompt(Roles roles) {
         Schema schema = roles.schema();
-        Optional<String> prompt = roles.free("prompt", "question", "problem", "instruction", "text", "query")
+        Optional<String> prompt = roles.free(PROMPTS.toArray(String[]::new))
                 .or(() -> roles.free("input")
                         .filter(column -> !schema.sample(column).isObject()));
         prompt.filter(column -> isConversation(schema.sample(column)))

@@ -152,4 +152,9 @@ public final class DatasetFormats {
                 + (isConversational ? ", conversational" : "")
                 + (roles.hasPrompt() ? "" : ", implicit prompt");
     }
+
+    /** Returns whether a column's name is a usual one for the prompt. */
+    public static boolean namesPrompt(String column) {
+        return CommonColumns.PROMPTS.stream().anyMatch(column.strip()::equalsIgnoreCase);
+    }
 }

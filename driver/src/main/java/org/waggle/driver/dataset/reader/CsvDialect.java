@@ -8,7 +8,6 @@ import java.io.StringReader;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -18,17 +17,14 @@ import org.jspecify.annotations.Nullable;
  * The delimiter, quoting and line endings of a CSV file.
  *
  * @param escape the character that escapes a quote within a quoted value
- * @param above the number of characters before the header, taken up by a spreadsheet's {@code sep=} line
+ * @param above the number of characters before the header, taken up by a title or a {@code sep=} line
  * @param isPadded whether each separator is followed by a space that is not part of the value
  * @param isWindows whether the first line ends in CRLF. Such a file is split at LF, since later lines may lack the CR
  */
 record CsvDialect(String separator, char escape, int above, boolean isPadded, boolean isWindows) {
-    /** Matches a backslash-escaped quote, as Spark and Hive write it, in a position where RFC 4180 allows no quote. */
-    private static final Pattern BACKSLASHED = Pattern.compile("\\\\\"[^,;|\"\\s]");
+    static final List<String> SEPARATORS = List.of(",", ";", "\t", "|");
 
-    private static final List<String> SEPARATORS = List.of(",", ";", "\t", "|");
     private static final String NONE = "\0";
-    private static final int LINES_ABOVE = 20;
     private static final Pattern DECLARED = Pattern.compile("\\A\"?(?i:sep)=([^\"\\r\\n])\"?\\1*+(?:\\r\\n|\\r|\\n)");
     private static final Pattern WINDOWS = Pattern.compile("[^\\r\\n]*+\\r\\n");
     private static final int BUFFER = 1 << 20;
@@ -40,45 +36,30 @@ record CsvDialect(String separator, char escape, int above, boolean isPadded, bo
      * @param head the start of the file
      * @param wanted the required columns, or empty if not yet known; the comma is preferred if it yields them all
      */
-    static CsvDialect of(String head, Set<String> wanted) {
+    static CsvDialect of(String head, Set<String> wanted, char escape) {
         Matcher declared = DECLARED.matcher(head);
-        if (declared.lookingAt()) {
-            return fitted(declared.group(1), declared.end(), head.substring(declared.end()), wanted);
-        }
-        String separator = SEPARATORS.stream()
+        boolean isDeclared = declared.lookingAt();
+        List<String> separators = isDeclared ? List.of(declared.group(1)) : SEPARATORS;
+        int start = isDeclared ? declared.end() : 0;
+        int above = start
+                + CsvTitle.find(head.substring(start), separators, wanted)
+                        .filter(CsvTitle::isCertain)
+                        .map(CsvTitle::length)
+                        .orElse(0);
+        String table = head.substring(above);
+        String separator = separators.stream()
                 .filter(each -> !wanted.isEmpty()
-                        && CsvHeader.of(header(head, each), wanted)
+                        && CsvHeader.of(header(table, each), wanted)
                                 .missing(wanted)
                                 .isEmpty())
                 .findFirst()
-                .orElseGet(() -> SEPARATORS.stream()
-                        .max(Comparator.comparingInt(each -> header(head, each).length))
+                .orElseGet(() -> separators.stream()
+                        .max(Comparator.comparingInt(each -> header(table, each).length))
                         .orElseThrow());
-        return fitted(separator, 0, head, wanted);
+        return fitted(separator, escape, above, table, wanted);
     }
 
-    /** Searches the first lines for a header with all required columns, and returns its line number. */
-    static OptionalLong lineOfNames(String head, Set<String> wanted) {
-        for (String separator : SEPARATORS) {
-            CsvParser parser = parser(head, separator);
-            for (int i = 0; i < LINES_ABOVE; i++) {
-                long line = parser.getContext().currentLine() + 1;
-                @Nullable String[] names = parser.parseNext();
-                if (names != null && CsvHeader.of(names, wanted).missing(wanted).isEmpty()) {
-                    parser.stopParsing();
-                    return OptionalLong.of(line);
-                }
-            }
-            parser.stopParsing();
-        }
-        return OptionalLong.empty();
-    }
-
-    private static char escape(String head) {
-        return BACKSLASHED.matcher(head).find() ? '\\' : '"';
-    }
-
-    private static CsvDialect fitted(String found, int above, String head, Set<String> wanted) {
+    private static CsvDialect fitted(String found, char escape, int above, String head, Set<String> wanted) {
         @Nullable String[] names = header(head, found);
         // In a single-column file, separator characters are part of the value.
         String separator = names.length == 1 ? NONE : found;
@@ -87,7 +68,7 @@ record CsvDialect(String separator, char escape, int above, boolean isPadded, bo
                 && Arrays.stream(names).skip(1).allMatch(name -> name != null && name.startsWith(" "))
                 && Arrays.stream(names).skip(1).noneMatch(wanted::contains);
         return new CsvDialect(
-                separator, escape(head), above, isPadded, WINDOWS.matcher(head).lookingAt());
+                separator, escape, above, isPadded, WINDOWS.matcher(head).lookingAt());
     }
 
     private static @Nullable String[] header(String head, String separator) {
@@ -110,8 +91,8 @@ record CsvDialect(String separator, char escape, int above, boolean isPadded, bo
     }
 
     /** Starts parsing the start of a file, whose dialect is not yet known. */
-    private static CsvParser parser(String head, String separator) {
-        return new CsvDialect(separator, escape(head), 0, false, false)
+    static CsvParser parser(String head, String separator) {
+        return new CsvDialect(separator, '"', 0, false, false)
                 .parser(new StringReader(head), head.length() + 2, head.length() + 2);
     }
 

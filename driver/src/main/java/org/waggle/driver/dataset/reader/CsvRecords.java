@@ -39,12 +39,12 @@ final class CsvRecords implements DataRecord.Reader {
      * @param wanted the column names in the recipe
      * @throws RunException if one of those columns is missing
      */
-    CsvRecords(String file, DataText text, Set<String> wanted) throws IOException {
+    CsvRecords(String file, DataText text, Set<String> wanted, char escape) throws IOException {
         this.text = text;
         this.wanted = wanted;
-        this.dialect = CsvDialect.of(text.head(), wanted);
+        this.dialect = CsvDialect.of(text.head(), wanted, escape);
         text.skip(dialect.above());
-        this.lines = dialect.above() > 0 ? 1 : 0;
+        this.lines = text.head().substring(0, dialect.above()).lines().count();
         this.parser = dialect.parser(text);
         Line first = line();
         names = first == null ? new String[0] : first.values();
@@ -63,10 +63,10 @@ final class CsvRecords implements DataRecord.Reader {
         if (missing.isEmpty()) {
             return;
         }
-        CsvDialect.lineOfNames(text.head(), wanted).ifPresent(line -> {
+        CsvTitle.find(text.head(), CsvDialect.SEPARATORS, wanted).ifPresent(title -> {
             throw RunException.input(
                     "Cannot read data %s: its header is in line %d (must be the first line: delete the lines above it)",
-                    file, line);
+                    file, title.lines() + 1);
         });
         throw RunException.input(
                 Collections.frequency(Arrays.asList(names.values()), missing) > 1

@@ -105,7 +105,7 @@ public record FileRecords(DataFormat format, Set<String> wanted, SerializableSto
             if (!part.isFirst()) {
                 return null;
             }
-            DataRecord.Reader reader = whole(part, text, isLines);
+            DataRecord.Reader reader = whole(file, text, isLines);
             isRead = true;
             return reader;
         } finally {
@@ -115,9 +115,9 @@ public record FileRecords(DataFormat format, Set<String> wanted, SerializableSto
         }
     }
 
-    private DataRecord.Reader whole(FilePart part, DataText text, boolean isLines) throws IOException {
+    private DataRecord.Reader whole(PackedFile file, DataText text, boolean isLines) throws IOException {
         if (format == DataFormat.CSV) {
-            return new CsvRecords(Storage.shown(part.path()), text, wanted);
+            return new CsvRecords(Storage.shown(file.path()), text, wanted, CsvEscape.of(file));
         }
         return isLines ? new TextLines(text) : new JsonObjectReader(text);
     }

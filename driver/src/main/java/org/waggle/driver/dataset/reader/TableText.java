@@ -17,18 +17,20 @@ import org.waggle.driver.dataset.schema.SizeLimit;
  */
 public record TableText(Storage storage, List<Path> files) {
     /**
-     * Checks CSV files, and returns Spark's options for their separator and encoding.
+     * Checks CSV files, and returns Spark's options for their separator, encoding and escape character.
      *
      * @param usual the separator that the files' names imply, which wins if the header has it
      */
     public Map<String, String> csvOptions(String usual) {
-        try (DataText text = DataText.open(new PackedFile(storage, files.get(0)))) {
+        PackedFile first = new PackedFile(storage, files.get(0));
+        try (DataText text = DataText.open(first)) {
             // The limit applies to a cell, which Spark checks.
             files.forEach(file -> check(file, text.charset(), Set.of(DataRecord.OVERSIZED)));
-            String found = CsvDialect.of(text.head(), Set.of()).separator();
+            char escape = CsvEscape.of(first);
+            String found = CsvDialect.of(text.head(), Set.of(), escape).separator();
             boolean isUsual = found.equals("\0") || text.head().lines().limit(1).anyMatch(line -> line.contains(usual));
             return Map.of(
-                    "sep", isUsual ? usual : found, "encoding", text.charset().name());
+                    "sep", isUsual ? usual : found, "encoding", text.charset().name(), "escape", String.valueOf(escape));
         } catch (IOException e) {
             throw ReadFailure.unreadable(files.get(0), e);
         }

@@ -23,7 +23,7 @@ import org.waggle.driver.dataset.schema.SizeLimit;
  * Reads CSV files with Spark's inferred types, except where those would change a value. Spark takes the postal code
  * 01501 for 1501, the seat 12F for 12.0, and 09:30 for a time of today.
  *
- * @param dialect Spark's options for the separator and the encoding
+ * @param dialect Spark's options for the separator, the encoding and the escape character
  */
 record CsvTable(SparkSession spark, String path, Map<String, String> dialect) {
     /**
@@ -62,7 +62,6 @@ record CsvTable(SparkSession spark, String path, Map<String, String> dialect) {
                 .option("mode", "FAILFAST")
                 .option("header", "true")
                 .option("multiLine", "true")
-                .option("escape", "\"")
                 .option("maxCharsPerColumn", SizeLimit.TEXT_BYTES)
                 .options(dialect);
     }

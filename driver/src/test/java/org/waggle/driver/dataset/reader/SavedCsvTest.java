@@ -192,8 +192,25 @@ class SavedCsvTest {
     }
 
     @Test
+    void aTitleAboveTheHeaderIsSkipped() throws IOException {
+        for (String title : List.of("Report\n", "Report,,\n,,\n", "\"Sales,\nQ3\"\nExported:,2024\n\n", "sep=,\nReport\n")) {
+            assertThat(rows(title + CLEAN)).as(title).isEqualTo(ROWS);
+            assertThat(rows((title + CLEAN).replace("\n", "\r\n"))).as(title).isEqualTo(ROWS);
+        }
+    }
+
+    @Test
+    void theFirstEscapedQuoteDecidesHowQuotesAreEscapedWhereverItIs() throws IOException {
+        String start = "q,a\n" + "plain,0\n".repeat(20_000);
+
+        assertThat(rows(start + "\"say \\\"hi\\\", \\\\frac\",1\n")).endsWith("1|say \"hi\", \\frac");
+        assertThat(rows(start + "\"say \"\"hi\"\", \\\\frac\",1\nG\\\"odel,2\n"))
+                .endsWith("1|say \"hi\", \\\\frac", "2|G\\\"odel");
+    }
+
+    @Test
     void aFileOfAnotherKindIsRefusedWithItsCause() {
-        assertRefused("Report\n\nid;q;a\n1;2;3\n", "its header is in line 3");
+        assertRefused("x;y;z\n\nid;q;a\n1;2;3\n", "its header is in line 3");
         assertRefused("q,b,q\n1,2,3\n", "it has no column 'a' (it has: q0, b, q2)");
         assertRefused("q,a,q\n1,2,3\n", "it has several columns 'q' (rename all but one; it has: q0, a, q2)");
         assertRefused("PK\u0003\u0004", "it is a ZIP archive or a workbook");
