@@ -19,6 +19,7 @@ import org.waggle.driver.dataset.source.DataOrigin;
 import org.waggle.driver.dataset.source.DataOrigins;
 import org.waggle.driver.dataset.source.FileSchemaInference;
 import org.waggle.driver.dataset.source.MediaReferences;
+import org.waggle.driver.dataset.source.OrcRows;
 import org.waggle.driver.dataset.source.ParquetRows;
 import org.waggle.driver.dataset.source.Source;
 import org.waggle.driver.dataset.source.TableSchemaInference;
@@ -52,14 +53,17 @@ public final class FileRows {
 
     /** Whether the files declare the types of their columns, so that {@link #table} can read them. */
     public boolean isTable() {
-        return format == DataFormat.PARQUET || files instanceof DataOrigin.Rows;
+        return format == DataFormat.PARQUET || format == DataFormat.ORC || files instanceof DataOrigin.Rows;
     }
 
-    /** Returns the rows of Parquet files or a table folder. */
+    /** Returns the rows of Parquet or ORC files, or of a table folder. */
     public Dataset<Row> table() {
-        return files instanceof DataOrigin.Files plain
-                ? ParquetRows.open(spark, path, plain.found()).all()
-                : ((DataOrigin.Rows) files).rows();
+        if (!(files instanceof DataOrigin.Files plain)) {
+            return ((DataOrigin.Rows) files).rows();
+        }
+        return format == DataFormat.ORC
+                ? OrcRows.open(spark, path, plain.found()).all()
+                : ParquetRows.open(spark, path, plain.found()).all();
     }
 
     /**

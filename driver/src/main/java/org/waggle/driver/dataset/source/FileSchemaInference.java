@@ -79,6 +79,13 @@ public record FileSchemaInference(
         }
         // Refuses a table now, since its files would give a misleading error. Its warnings come with its rows.
         FolderTables.of(new DataFiles(storage, format), path).asPlainFiles();
+        if (format == DataFormat.ORC) {
+            return Scans.detectingColumns(
+                    scans,
+                    settings,
+                    path,
+                    spark -> TableSchemaInference.columns(OrcRows.open(spark, path, files).all(), path, generatesImages));
+        }
         ColumnDetection detection = detection(format, files);
         SortedMap<String, String> roles = detection.roles(
                 path, () -> generatesImages.getAsBoolean() && !isOnlyPrompts(format, files.get(0), detection.schema()));

@@ -93,7 +93,7 @@ final class FileTypes {
             }
         }
         return RunException.input(
-                "Cannot infer the file type of data %s: no name ends in %s (set task.format to jsonl, parquet, csv, arrow, text or images)",
+                "Cannot infer the file type of data %s: no name ends in %s (set task.format to jsonl, parquet, csv, arrow, orc, text or images; for another format, pass a DataFrame or a query)",
                 path,
                 Stream.of(DataFormat.values())
                         .flatMap(format -> format.endings().stream())

@@ -92,9 +92,25 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
                     .ifPresent(file -> shared.requireReadable(file.getPath(), "data " + settings.path()));
             return new Source(ImageRecords.rows(spark, settings, files), new LineDecoder(settings.format()), List.of());
         }
-        if (settings.format() != DataFormat.PARQUET) {
-            return text(spark, settings, files);
-        }
+        return switch (settings.format()) {
+            case PARQUET -> parquet(spark, settings, files, selection);
+            case ORC -> orc(OrcRows.open(spark, settings.path(), files), settings, selection);
+            default -> text(spark, settings, files);
+        };
+    }
+
+    private static Source orc(OrcRows rows, Dataset settings, Selection selection) {
+        StructType schema = rows.all().schema();
+        return columns(
+                rows.located(),
+                schema,
+                settings,
+                selection,
+                previewed(settings, schema, selection),
+                List.of(col(RowColumns.FILE), lit(null).cast(DataTypes.LongType)));
+    }
+
+    private static Source parquet(SparkSession spark, Dataset settings, List<FileStatus> files, Selection selection) {
         ParquetRows rows = ParquetRows.open(spark, settings.path(), files);
         StructType schema = rows.schema();
         rows.footers().requireFits(selection.decodesAll() ? List.of(schema.fields()) : wanted(settings, schema));

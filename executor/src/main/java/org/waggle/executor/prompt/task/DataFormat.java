@@ -13,6 +13,8 @@ public enum DataFormat {
     CSV,
     /** Arrow IPC, as save_to_disk of Hugging Face datasets writes it. */
     ARROW,
+    /** Apache ORC. */
+    ORC,
     /** One document per line, read as the column {@code text}. */
     TEXT,
     /** A folder of images, with prompts from its metadata, caption files or subfolders. */
@@ -27,6 +29,7 @@ public enum DataFormat {
             case PARQUET -> List.of(".parquet");
             case CSV -> List.of(".csv", ".tsv");
             case ARROW -> List.of(".arrow");
+            case ORC -> List.of(".orc");
             case TEXT -> List.of(".txt", ".text");
             // The last three are phone formats. They cannot be decoded, but are listed so a run reports them.
             case IMAGES ->
