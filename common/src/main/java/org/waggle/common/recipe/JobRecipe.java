@@ -15,7 +15,7 @@ public record JobRecipe(
         @Default("{}") @Doc("Checkpoint frequency and retention.")
         Checkpoints checkpoints) {
     public JobRecipe {
-        Check.that(name.matches("[A-Za-z0-9][A-Za-z0-9._-]*"), "name", name, "must be letters, digits, '.', '_', '-'");
+        RunName.require(name);
     }
 
     /** The keys of {@link CheckpointRecipe} that apply to a job. */

@@ -90,7 +90,7 @@ public record Recipe(
 
     /** Validates individual keys; {@link #contradictions} validates their combinations. */
     public Recipe {
-        Check.that(name.matches("[A-Za-z0-9][A-Za-z0-9._-]*"), "name", name, "must be letters, digits, '.', '_', '-'");
+        RunName.require(name);
         Check.that(!models.isEmpty(), "models", "{}", "must name at least one model");
         Check.that(!phases.isEmpty(), "phases", "[]", "must have at least one phase");
         requireChannels(rewards);
