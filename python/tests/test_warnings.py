@@ -51,7 +51,7 @@ def test_the_catalog_has_every_warning_that_python_raises(spark):
     assert raised <= set(spark._jvm.org.waggle.common.warning.WarningKind.names())
 
 
-def test_training_on_a_failed_run_warns_unless_its_checkpoint_is_named(spark, tmp_path):
+def test_a_failed_run_is_no_model_unless_its_checkpoint_is_named(spark, tmp_path):
     def ratio(completions, trainer_state, **columns):
         return [len(completion) / (1 - trainer_state.global_step) for completion in completions]
 
@@ -60,12 +60,10 @@ def test_training_on_a_failed_run_warns_unless_its_checkpoint_is_named(spark, tm
     with pytest.raises(waggle.Error, match="division by zero"):
         waggle.Grpo(BASE, ratio, steps=3, problems=1, max_tokens=3, output_dir=str(failed)).fit([{"prompt": "a"}])
 
-    implicit = waggle.Sft(str(failed), steps=1, output_dir=str(tmp_path / "implicit")).fit(TEXTS)
-    explicit = waggle.Sft(str(checkpoint), steps=1, output_dir=str(tmp_path / "explicit")).fit(TEXTS)
-
-    (message,) = [record.message for record in implicit.warnings if record.name == "unfinished-run"]
-    assert "has not finished (state: failed), so its model after step 1 of 3" in message
-    assert "unfinished-run" not in names(explicit.warnings)
+    for use in (lambda: waggle.Sft(str(failed), steps=1).fit(TEXTS, tmp_path / "next"), lambda: waggle.Model.load(failed)):
+        with pytest.raises(waggle.Error, match=f"has not finished .*name {checkpoint} to use its model after step 1 of 3"):
+            use()
+    assert waggle.Sft(str(checkpoint), steps=1).fit(TEXTS, tmp_path / "next").metrics.count() == 1
 
 
 TRL = Interface(list(vars(GRPOConfig())), "recipe_settings")

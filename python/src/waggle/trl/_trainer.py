@@ -190,8 +190,8 @@ class Trainer(Outputs, metaclass=_TrainerType):
                 trained = run()
         except (Exception, KeyboardInterrupt):
             # In a notebook, the next cell saves what has been trained.
-            if flow.step and is_running() and _runs.steps(self._run):
-                self._policy.adopt(Model(self._run.uri))
+            if flow.step and is_running() and (saved := _runs.steps(self._run)):
+                self._policy.adopt(Model((_runs.checkpoint(self._run, saved[-1]) / "policy").uri))
                 hint(
                     RunWarning(
                         "training-unfinished",

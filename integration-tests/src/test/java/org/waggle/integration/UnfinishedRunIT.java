@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
@@ -23,8 +24,6 @@ import org.waggle.driver.observe.status.RunState;
 @ExtendWith(SharedSpark.class)
 @Tag("slow")
 class UnfinishedRunIT {
-    private static final String WARNING = "unfinished-run";
-
     @TempDir
     Path folder;
 
@@ -68,42 +67,44 @@ class UnfinishedRunIT {
                 SharedSpark.MASTER, Stream.concat(options, Stream.of(more)).toArray(String[]::new));
     }
 
-    private static String output(Waggle.Outcome outcome) {
+    private static void succeeds(Waggle.Outcome outcome) {
         assertThat(outcome.code()).as(outcome.err()).isZero();
-        return outcome.out() + outcome.err();
     }
 
     @Test
-    void aFailedRunIsTrainedWithAWarningThatStopsAStrictRunBeforeItsFirstStep() throws IOException {
+    void aFailedRunIsNoModelUnlessItsCheckpointIsNamed() throws IOException {
         failSource();
+        String run = source().root().toString();
 
-        assertThat(output(train(source().root(), "lenient"))).contains(WARNING);
-        assertThat(train(source().root(), "strict", "--strict").err()).contains(WARNING);
-        assertThat(folder.resolve("strict/metrics.jsonl")).doesNotExist();
-        assertThat(folder.resolve("lenient/warnings.jsonl"))
-                .content()
-                .contains(
-                        "(state: failed)",
-                        "after step 6 of 7",
-                        "name " + source().checkpoint(6).resolve("policy"));
+        assertThat(List.of(
+                        train(source().root(), "next"),
+                        Waggle.run("generate", run, "1+1="),
+                        Waggle.run("export", run, folder.resolve("export").toString())))
+                .allSatisfy(refused -> {
+                    assertThat(refused.code()).isEqualTo(2);
+                    assertThat(refused.err())
+                            .contains(
+                                    "(state: failed;",
+                                    "name " + source().checkpoint(6).resolve("policy"),
+                                    "after step 6 of 7");
+                });
+        assertThat(folder.resolve("next")).doesNotExist();
+        succeeds(Waggle.run("generate", run, "1+1=", "--checkpoint=6"));
     }
 
     @Test
-    void finishedRunsResumesAndNamedCheckpointsGetNoWarning() throws IOException {
-        assertThat(output(train(source().root(), "finished"))).doesNotContain(WARNING);
+    void finishedRunsAndNamedCheckpointsAreModelsAndAResumeNeedsNeither() throws IOException {
+        succeeds(train(source().root(), "finished"));
         Files.delete(source().root().resolve(LatestAttempt.FILE));
-        assertThat(output(train(source().root(), "earlier-release"))).doesNotContain(WARNING);
+        succeeds(train(source().root(), "earlier-release"));
 
         failSource();
-        assertThat(output(train(source().checkpoint(6).resolve("policy"), "named")))
-                .doesNotContain(WARNING);
-        assertThat(output(train(source().root(), "named", "--resume=auto", "--set=warnings.strict=false")))
-                .doesNotContain(WARNING);
+        succeeds(train(source().checkpoint(6).resolve("policy"), "named"));
+        succeeds(train(source().root(), "named", "--resume=auto"));
     }
 
     @Test
-    void onlyTheFirstRunOfASeriesGetsTheWarning() throws IOException {
-        failSource();
+    void onlyTheFirstRunOfASeriesNeedsAFinishedModel() throws IOException {
         Path series = folder.resolve("series");
         Path recipe = Files.writeString(
                 folder.resolve("nightly.yaml"), """
@@ -116,18 +117,12 @@ class UnfinishedRunIT {
             """.formatted(source().root(), folder.resolve("data")));
         String[] command = {"scheduled", recipe.toString(), "--series=" + series, "--always-zero"};
 
-        output(Waggle.spark(SharedSpark.MASTER, command));
+        succeeds(Waggle.spark(SharedSpark.MASTER, command));
+        failSource();
         addData(2);
-        output(Waggle.spark(SharedSpark.MASTER, command));
+        succeeds(Waggle.spark(SharedSpark.MASTER, command));
 
-        assertThat(warnings(series.resolve("runs/000001"))).contains(WARNING);
         assertThat(series.resolve("runs/000002/metrics.jsonl")).exists();
-        assertThat(warnings(series.resolve("runs/000002"))).doesNotContain(WARNING);
-        assertThat(output(train(series, "from-series"))).doesNotContain(WARNING);
-    }
-
-    private static String warnings(Path run) throws IOException {
-        Path file = run.resolve("warnings.jsonl");
-        return Files.exists(file) ? Files.readString(file) : "";
+        succeeds(train(series, "from-series"));
     }
 }

@@ -85,8 +85,6 @@ public enum WarningKind {
             "A table has removed files that a run had read, so its new files may repeat their rows, as after a compaction or an update. Detect a table's new rows by a column instead, in a new series."),
 
     // Models and inference
-    UNFINISHED_RUN(
-            "A model is named by a run that has not finished, so an intermediate checkpoint is used, which that run may later prune. Wait for the run or resume it. To use a checkpoint on purpose, name its model's folder, such as `RUN/checkpoints/step-000050/policy`."),
     UNREAD_WEIGHTS(
             "The model's folder has weights files that are not loaded, so what they hold is missing from the model. If they are the ones you meant, name their folder as the model; otherwise move them away. See [weight files](../guides/models.md#weight-files)."),
     UNUSED_TENSORS(

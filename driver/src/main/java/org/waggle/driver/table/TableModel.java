@@ -33,6 +33,7 @@ import org.waggle.driver.dataset.source.Source;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.run.resolve.RunResolutionContext;
 import org.waggle.driver.run.resolve.SamplerSpec;
+import org.waggle.driver.run.resolve.UnfinishedRun;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.SessionTag;
 import org.waggle.driver.spark.SparkSessions;
@@ -80,12 +81,13 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
     /**
      * Reads a model without its weights, in the precision that {@code waggle generate} would use.
      *
-     * @param source a run, whose newest checkpoint is used, or a model's folder; executors must be able to read it
+     * @param source a finished run, or a model's folder; executors must be able to read it
      * @throws RunException if the source holds no model
      */
     public static TableModel open(SparkSession spark, String source) {
         Versions.requireSupported();
         Storage storage = HadoopSettings.storage(spark);
+        UnfinishedRun.refuse(storage, source);
         InferenceModel model = new ModelLoader(storage).read(source, ModelChoice.NEWEST);
         model.model().hints().forEach(InferenceHints::print);
         return new TableModel(UUID.randomUUID().toString(), model, writtenMillis(storage, model), SlotPlanner.AUTO);

@@ -5,6 +5,7 @@ import org.waggle.common.recipe.Quantization;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
+import org.waggle.driver.run.resolve.UnfinishedRun;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.ModelChoice;
 import org.waggle.executor.model.QuantizedModels;
@@ -43,13 +44,20 @@ public final class ModelOptions {
 
     /** Reads the chosen model of a run, or the model in a folder. */
     public InferenceModel read(Storage storage, String source) {
-        return new ModelLoader(storage).read(source, choice()).in(quantization);
+        return loader(storage, source).read(source, choice()).in(quantization);
     }
 
     /** Reads a model like {@link #read}, with the recipe's prompt settings, for the recipe's evaluators. */
     public Model readFor(Recipe recipe, Storage storage, String source) {
-        Model model = new ModelLoader(storage).readFor(recipe, source, choice());
+        Model model = loader(storage, source).readFor(recipe, source, choice());
         return QuantizedModels.forEvaluation(QuantizedModels.of(model, quantization), storage);
+    }
+
+    private ModelLoader loader(Storage storage, String source) {
+        if (checkpoint == null) {
+            UnfinishedRun.refuse(storage, source);
+        }
+        return new ModelLoader(storage);
     }
 
     /** Prints a hint to standard error. */

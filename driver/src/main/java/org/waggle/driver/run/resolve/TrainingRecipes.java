@@ -32,7 +32,7 @@ public record TrainingRecipes(RunResolutionContext context, Consumer<Warning> lo
 
     /** Checks the models and the first problems too. A {@code RunException} locates an error by {@code source}. */
     public Recipe read(String source, String yaml, List<String> overrides) {
-        return withWarnings(resolve(source, yaml, overrides));
+        return checked(resolve(source, yaml, overrides));
     }
 
     /**
@@ -41,7 +41,7 @@ public record TrainingRecipes(RunResolutionContext context, Consumer<Warning> lo
      * @param requireRoom the caller's own memory check; called only if weights have yet to be downloaded
      */
     public Recipe readIfItFits(String source, String yaml, List<String> overrides, Consumer<RunMemory> requireRoom) {
-        return withWarnings(DeferredWeights.during(new DriverSnapshots(context.storage()), weights -> {
+        return checked(DeferredWeights.during(new DriverSnapshots(context.storage()), weights -> {
             Recipe recipe = resolve(
                     source,
                     yaml,
@@ -55,10 +55,8 @@ public record TrainingRecipes(RunResolutionContext context, Consumer<Warning> lo
         }));
     }
 
-    private Recipe withWarnings(Recipe recipe) {
-        context.results()
-                .forEach((name, model) ->
-                        UnfinishedRun.warning(context.storage(), name, model).ifPresent(context::warn));
+    private Recipe checked(Recipe recipe) {
+        context.results().keySet().forEach(name -> UnfinishedRun.refuse(context.storage(), name));
         context.warnings().forEach(logged);
         return recipe;
     }
