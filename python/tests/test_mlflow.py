@@ -105,7 +105,7 @@ def test_predict_answers_as_transform_does(trained, loaded, params):
     result = loaded.predict(table, params=params)
 
     assert result.answer.tolist() == answers(trained[0], table, **params)
-    assert result.answer_reason.isna().all()
+    assert result.answer_reason.dropna().str.startswith("cut off").all()
     assert result.index.tolist() == [7, 3, 5]
 
 
@@ -132,7 +132,8 @@ def test_bad_input_is_explained_and_leaves_the_model_usable(loaded):
     with pytest.raises(waggle.Error, match="its lists differ in length"):
         loaded.predict({"ask": ["a", "b"], "system": ["c"]})
 
-    assert loaded.predict([{"ask": None}, *ROWS]).answer_reason.dropna().to_dict() == {0: "no text"}
+    result = loaded.predict([{"ask": None}, *ROWS])
+    assert result.answer_reason[result.answer.isna()].to_dict() == {0: "no text"}
     assert loaded.predict(pd.DataFrame({"ask": []})).shape == (0, 2)
 
 
@@ -159,7 +160,8 @@ def test_mlflow_serves_the_model_over_http(trained, tmp_path):
         for key, rows in [("dataframe_records", ROWS), ("inputs", [{"ask": CHAT}])]:
             reply = requests.post(f"{url}/invocations", json={key: rows, "params": SAMPLING}).json()
 
-            expected = [{"answer": text, "answer_reason": None} for text in answers(trained[0], rows, **SAMPLING)]
+            table = trained[0].transform(rows, **SAMPLING).select("answer", "answer_reason")
+            expected = [row.asDict() for row in table.collect()]
             assert reply == {"predictions": expected}
 
 

@@ -175,7 +175,7 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
         params: ParamMap | None = None,
         dataset: object = None,
     ) -> DataFrame:
-        """Adds a column of completions, and one ending in _reason that explains a missing completion.
+        """Adds a column of completions, and one ending in _reason that says why a completion is missing or was cut off.
 
         A completion depends only on the prompt, the model and the seed, so equal prompts get equal completions; see n and
         seed_column. Arguments override the model's Params.
@@ -190,7 +190,7 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
             temperature, top_p, top_k, min_p: Sampling settings; the default temperature of 0 is greedy decoding.
             max_tokens, max_completion_length: Maximum completion length; by default that of training, else 256, or 1024 for
                 an episode.
-            stop: Strings that end a completion; by default those of training, and [] for none.
+            stop: Strings that end a completion; by default those of training, else the model's. [] is none.
             seed: Random seed; 1 by default.
             seed_column: A column, such as an id, whose value is part of the seed: equal prompts then get independent samples.
             n: Completions of each row. Each gets a row of its own, numbered from 0 in a column ending in _sample. Above 1,

@@ -165,7 +165,7 @@ class B2Diffurl(RlPhase):
     Paper: B²-DiffuRL, arXiv:2503.11240
 
     Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
-    num_generations=5, beta=0, epsilon=0.1, epsilon_high=0.1, num_iterations=2, lr_scheduler_type=constant,
+    num_generations=5, beta=auto, epsilon=0.1, epsilon_high=0.1, num_iterations=2, lr_scheduler_type=constant,
     warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
     eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0, last_batch=auto, allocator=fixed,
     sampler=branching, composer=weighted-sum, failed_rewards=stop, advantage=per-prompt, selector=extremes, epochs=2,
@@ -219,7 +219,7 @@ class Cispo(RlPhase):
     Paper: MiniMax-M1, arXiv:2506.13585
 
     Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
-    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0, num_iterations=1,
+    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, num_iterations=1,
     lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
     max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0,
     last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=group-mean,
@@ -237,7 +237,7 @@ class D3s(RlPhase):
     Paper: Dynamic Dual-Level Down-Sampling, arXiv:2509.22115
 
     Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
-    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2,
+    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2,
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
@@ -256,7 +256,7 @@ class Dapo(RlPhase):
     Paper: DAPO, arXiv:2503.14476
 
     Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=96, learning_rate=auto,
-    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2,
+    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2,
     epsilon_high=0.28, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=dynamic-sampling, sampler=plain, composer=weighted-sum,
@@ -276,7 +276,7 @@ class Ddpo(RlPhase):
     Paper: Training Diffusion Models with Reinforcement Learning, arXiv:2305.13301
 
     Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
-    num_generations=8, beta=0, epsilon=1e-4, epsilon_high=1e-4, num_iterations=1, lr_scheduler_type=constant,
+    num_generations=8, beta=auto, epsilon=1e-4, epsilon_high=1e-4, num_iterations=1, lr_scheduler_type=constant,
     warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
     eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0, last_batch=auto, allocator=fixed,
     sampler=sde, composer=weighted-sum, failed_rewards=stop, advantage=per-prompt, selector=all, epochs=1,
@@ -359,7 +359,7 @@ class DrGrpo(RlPhase):
     Paper: Understanding R1-Zero-Like Training, arXiv:2503.20783
 
     Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
-    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2,
+    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2,
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
@@ -379,7 +379,7 @@ class EconProverHeads(RlPhase):
     Paper: EconProver, arXiv:2509.12603
 
     Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
-    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2,
+    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2,
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=econ-prover, composer=weighted-sum,
@@ -430,7 +430,7 @@ class EefExplore(RlPhase):
     Paper: Exploring Expert Failures Improves LLM Agent Tuning, arXiv:2504.13145
 
     Defaults: steps=1, num_train_epochs=0, dataloader_drop_last=auto, problems=256, learning_rate=auto,
-    max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2, epsilon_high=0.2,
+    max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2, epsilon_high=0.2,
     num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=0, eval_strategy=0, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=expert-restarts, sampler=plain, composer=weighted-sum,
@@ -482,7 +482,7 @@ class GRa(RlPhase):
     Paper: Gated Reward Accumulation, arXiv:2508.10548
 
     Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
-    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2,
+    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2,
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=gated-by-priority,
@@ -520,7 +520,7 @@ class Grpo(RlPhase):
     Paper: DeepSeekMath, arXiv:2402.03300
 
     Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
-    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2,
+    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2,
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
@@ -539,7 +539,7 @@ class Gspo(RlPhase):
     Paper: Group Sequence Policy Optimization, arXiv:2507.18071
 
     Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
-    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0, epsilon=3e-4,
+    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=3e-4,
     epsilon_high=4e-4, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
@@ -558,7 +558,7 @@ class GuiG1(RlPhase):
     Paper: GUI-G1, arXiv:2505.15810
 
     Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
-    num_generations=8, max_completion_length=512, temperature=0.9, top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2,
+    num_generations=8, max_completion_length=512, temperature=0.9, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2,
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
@@ -990,7 +990,7 @@ class ReinforceAda(RlPhase):
     Paper: Reinforce-Ada, arXiv:2510.04996
 
     Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
-    max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2, epsilon_high=0.28,
+    max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2, epsilon_high=0.28,
     num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=adaptive-sampling, sampler=plain, composer=weighted-sum,
@@ -1007,7 +1007,7 @@ class ReinforcePlusPlus(RlPhase):
     Paper: REINFORCE++, arXiv:2501.03262
 
     Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=256, learning_rate=auto,
-    num_generations=1, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2,
+    num_generations=1, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2,
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
@@ -1025,7 +1025,7 @@ class ReinforceRej(RlPhase):
     Paper: A Minimalist Approach to LLM Reasoning, arXiv:2504.11343
 
     Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
-    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2,
+    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2,
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
@@ -1063,7 +1063,7 @@ class Rescore(RlPhase):
     Paper: Temporal Self-Rewarding Language Models, arXiv:2508.06026
 
     Defaults: steps=1, num_train_epochs=0, dataloader_drop_last=auto, problems=256, learning_rate=auto,
-    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2,
+    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2,
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=0, eval_strategy=0, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
@@ -1093,7 +1093,7 @@ class Rl(RlPhase):
     """A phase of type `rl`, with components of your choice.
 
     Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
-    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2,
+    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2,
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
@@ -1131,7 +1131,7 @@ class Rlvr(RlPhase):
     Paper: TÜLU 3, arXiv:2411.15124
 
     Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=224, learning_rate=auto 3e-7 at 4096,
-    num_generations=1, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2,
+    num_generations=1, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2,
     epsilon_high=0.2, num_iterations=4, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
@@ -1185,7 +1185,7 @@ class Sample(RlPhase):
     Paper: Reinforced Self-Training, arXiv:2308.08998
 
     Defaults: steps=1, num_train_epochs=0, dataloader_drop_last=auto, problems=256, learning_rate=auto,
-    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2,
+    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2,
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=0, eval_strategy=0, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
@@ -1203,7 +1203,7 @@ class Score(RlPhase):
     Paper: Skywork-Reward-V2, arXiv:2507.01352
 
     Defaults: steps=1, num_train_epochs=0, dataloader_drop_last=auto, problems=256, learning_rate=auto,
-    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2,
+    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2,
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=0, eval_strategy=0, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
@@ -1298,7 +1298,7 @@ class SparkCoevo(RlPhase):
     Paper: Synergistic Policy And Reward Co-Evolving Framework, arXiv:2509.22624
 
     Defaults: steps=1, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
-    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2,
+    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2,
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
@@ -1317,7 +1317,7 @@ class SparkPairwise(RlPhase):
     Paper: Synergistic Policy And Reward Co-Evolving Framework, arXiv:2509.22624
 
     Defaults: steps=1, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
-    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2,
+    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2,
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
@@ -1336,7 +1336,7 @@ class SparkReflect(RlPhase):
     Paper: Synergistic Policy And Reward Co-Evolving Framework, arXiv:2509.22624
 
     Defaults: steps=1, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
-    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2,
+    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2,
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
@@ -1405,7 +1405,7 @@ class ToolRl(RlPhase):
     Paper: ToolRL, arXiv:2504.13958
 
     Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
-    num_generations=4, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2,
+    num_generations=4, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2,
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
@@ -1524,7 +1524,7 @@ class WReinforce(RlPhase):
     Paper: The Surprising Effectiveness of Negative Reinforcement, arXiv:2506.01347
 
     Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
-    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2,
+    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2,
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,

@@ -66,7 +66,7 @@ def test_an_action_reports_a_file_that_was_not_added(spark, models, tmp_path):
 
     (tmp_path / "late.txt").write_text("1")
     spark.sparkContext.addFile(str(tmp_path / "late.txt"))
-    assert [row.answer_reason for row in answers.collect()] == [None] * len(ROWS)
+    assert [row.answer is not None for row in answers.collect()] == [True] * len(ROWS)
 
 
 def test_tables_that_only_the_driver_has_keep_all_rows(on_cluster, tmp_path):
@@ -152,7 +152,7 @@ def test_each_session_of_a_context_has_its_own_hadoop_settings(spark, models, sh
     model = waggle.Grpo(model=models / "base", reward=rewards["second"], **ONE_STEP).fit(rows["second"], run=shared / "run")
 
     assert model.rollouts.where("reward is not null").count() == 4
-    assert [row.answer_reason for row in answers.collect()] == [None] * 4
+    assert [row.answer is not None for row in answers.collect()] == [True] * 4
 
 
 def test_a_data_frame_of_the_drivers_files_gets_one_message(spark, models, shared, tmp_path):

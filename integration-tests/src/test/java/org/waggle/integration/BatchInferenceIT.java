@@ -3,14 +3,22 @@ package org.waggle.integration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import org.apache.commons.io.FileUtils;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Encoders;
 import org.apache.spark.sql.Row;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.waggle.common.recipe.resolve.CompletionLimits;
+import org.waggle.common.storage.Json;
 import org.waggle.driver.table.TableModel;
 import org.waggle.driver.table.TrainedColumns;
 import org.waggle.ml.PolicyModel;
@@ -133,6 +141,40 @@ class BatchInferenceIT {
         assertThat(seeded).doesNotHaveDuplicates().isEqualTo(answers(sampling, copies.repartition(3), "id"));
         assertThat(sampling.setN(2).transformSchema(copies.schema()))
                 .isEqualTo(sampling.transformWith(opened, copies).schema());
+    }
+
+    @Test
+    void aRowThatIsCutOffSaysSoAndOneThatEndsAtTheModelsStopStringDoesNot(@TempDir Path copy) throws IOException {
+        String query = "SELECT 'Hello there' prompt";
+        Row cut = first(model().setMaxTokens(12), query);
+        String text = cut.getAs("prediction");
+        String stop = text.substring(3, 5);
+        FileUtils.copyDirectory(new File(MODEL), copy.toFile());
+        Files.write(copy.resolve("generation_config.json"), Json.page(Map.of("stop_strings", List.of(stop))));
+
+        Row stopped = model().setSource(copy.toString())
+                .setMaxTokens(12)
+                .transform(sql(query))
+                .first();
+
+        assertThat(cut.<String>getAs("prediction_reason")).isEqualTo("cut off at the limit of 12 tokens");
+        assertThat(stopped.<String>getAs("prediction")).isEqualTo(text.substring(0, text.indexOf(stop)));
+        assertThat(stopped.<String>getAs("prediction_reason")).isNull();
+    }
+
+    @Test
+    void theDefaultLimitCoversTheTrainedCompletionsAlsoInAnExport(@TempDir Path folder) throws IOException {
+        Path rows = Files.writeString(folder.resolve("rows.csv"), "prompt,completion\nReport," + "z".repeat(399));
+        String run = folder.resolve("run").toString();
+        String export = folder.resolve("export").toString();
+        Waggle.Outcome trained = Waggle.spark(
+                SharedSpark.MASTER, "train", "--method=sft", "--steps=1", "--batch-size=1", "--model=" + MODEL, "--data=" + rows, "--run=" + run);
+        assertThat(trained.code()).as(trained.err()).isZero();
+        assertThat(Waggle.run("export", run, export).code()).isZero();
+
+        assertThat(List.of(run, export))
+                .map(source -> TableModel.open(SharedSpark.session(), source).model().limits())
+                .containsOnly(new CompletionLimits(500, List.of(), false));
     }
 
     @Test

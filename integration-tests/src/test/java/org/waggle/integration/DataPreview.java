@@ -12,6 +12,7 @@ import org.waggle.code.CodePlugin;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.spi.ComponentRegistry;
+import org.waggle.common.spi.Task;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Log;
 import org.waggle.common.warning.Warning;
@@ -40,6 +41,7 @@ final class DataPreview implements Log {
     private final Path folder;
     private final Path model;
     private List<Model> opened = List.of();
+    private Optional<Task> read = Optional.empty();
 
     DataPreview(Path folder) throws IOException {
         this.folder = folder;
@@ -76,6 +78,7 @@ final class DataPreview implements Log {
         warnings.clear();
         String snapshot = Files.createTempDirectory(folder, "snapshot").toString();
         Recipe read = Datasets.opened(spark, recipe, opened.get(0).spec(), storage.qualified(snapshot), this);
+        this.read = Optional.of(read.task());
         PhaseExamples.of(read, read.phases().get(0), opened.get(0).spec(), read.task(), Optional.empty())
                 .orElseThrow()
                 .show(this);
@@ -109,6 +112,10 @@ final class DataPreview implements Log {
 
     Path model() {
         return model;
+    }
+
+    Task task() {
+        return read.orElseThrow();
     }
 
     List<Model> opened() {

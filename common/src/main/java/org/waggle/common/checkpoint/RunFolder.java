@@ -209,7 +209,12 @@ public record RunFolder(Path root, Path owner) {
 
     /** Returns the folder of the dataset snapshot for a phase that has its own task. */
     public Path dataOfPhase(String phase) {
-        return new Path(root, DATA + "-phases/" + phase);
+        return new Path(dataOfPhases(), phase);
+    }
+
+    /** Returns the folder that holds each {@link #dataOfPhase}. */
+    public Path dataOfPhases() {
+        return new Path(root, DATA + "-phases");
     }
 
     /** Snapshots of the tables that the environment and the rewards read. */

@@ -17,6 +17,6 @@ record RowCompletions(Requests requests, SamplingSettings settings) implements R
                 rows,
                 request -> settings.maxTokens(),
                 valid -> CollectedRollout.of(policy, valid, settings, slots, session -> session),
-                completion -> Result.of(completion.text()));
+                Result::ofText);
     }
 }

@@ -40,7 +40,7 @@ record RowSearch(Requests requests, SamplerRunner runner) implements RowsWithCol
                     return fitted.apply(request).settings().maxTokens();
                 },
                 valid -> run(policy, valid, fitted, slots),
-                completion -> Result.of(completion.text()));
+                Result::ofText);
     }
 
     @Override

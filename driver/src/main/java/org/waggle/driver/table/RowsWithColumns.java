@@ -17,6 +17,8 @@ import org.apache.spark.sql.RowFactory;
 import org.apache.spark.util.LongAccumulator;
 import org.apache.spark.util.TaskCompletionListener;
 import org.jspecify.annotations.Nullable;
+import org.waggle.common.data.Completion;
+import org.waggle.common.data.StopReason;
 import org.waggle.driver.dataset.image.RowImages;
 import org.waggle.driver.dataset.reader.RowDecoder;
 import org.waggle.driver.dataset.schema.BadRow;
@@ -103,6 +105,12 @@ final class RowsWithColumns implements Iterator<Row> {
             @Nullable String episode) {
         static Result of(Object value) {
             return new Result(value, null, null);
+        }
+
+        /** Returns a completion's text, with a reason if it has not ended by itself. */
+        static Result ofText(Completion completion) {
+            String cut = "cut off at the limit of %d tokens".formatted(completion.length());
+            return new Result(completion.text(), completion.stop() == StopReason.LENGTH ? cut : null, null);
         }
 
         static Result none(String reason) {

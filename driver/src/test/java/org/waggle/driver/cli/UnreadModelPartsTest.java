@@ -50,7 +50,7 @@ class UnreadModelPartsTest {
 
         assertThat(said.code()).as(said.err()).isZero();
         assertThat(said.err())
-                .containsOnlyOnce("hint: the model sets stop_strings [\"A\"], repetition_penalty 1.1 in its");
+                .containsOnlyOnce("hint: the model sets repetition_penalty 1.1 in its");
     }
 
     @Test

@@ -321,12 +321,13 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
         RowSampling draws = draws();
         Optional<CompletionLimits> trained =
                 Optional.ofNullable(model.model().limits()).filter(limits -> limits.ofEpisodes() == hasEnvironment());
+        List<String> stop = model.model().stopStrings();
         if (hasEnvironment()) {
             return model.played(
                     table.toDF(),
                     input,
                     output,
-                    sampling(trained, model.episodeTokens()),
+                    sampling(trained, model.episodeTokens(), stop),
                     draws,
                     getOrDefault(environment));
         }
@@ -334,11 +335,11 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
         if (hasSampler() && getOrDefault(replyCol).isEmpty()) {
             SamplerSpec spec = new SamplerSpec("sampler", getOrDefault(sampler()), "reward", getOrDefault(reward()));
             boolean hasLabels = spec.hasLabels(HadoopSettings.storage(table.sparkSession()));
-            SamplingSettings settings = sampling(hasLabels ? Optional.empty() : trained, usual);
+            SamplingSettings settings = hasLabels ? sampling(Optional.empty(), usual, List.of()) : sampling(trained, usual, stop);
             return model.searched(table.toDF(), input, output, settings, draws, spec);
         }
         return getOrDefault(replyCol).isEmpty()
-                ? model.answered(table.toDF(), input, output, sampling(trained, usual), draws)
+                ? model.answered(table.toDF(), input, output, sampling(trained, usual, stop), draws)
                 : model.scored(table.toDF(), input, getOrDefault(replyCol), output);
     }
 

@@ -16,7 +16,7 @@ import org.waggle.driver.table.RowSampling;
 
 /** The params that control how a {@link PolicyModel} samples. */
 public abstract sealed class SamplingParams extends Model<PolicyModel> permits PolicyModel {
-    static final int MAX_TOKENS = 256;
+    static final int MAX_TOKENS = CompletionLimits.USUAL_TOKENS;
     private static final long serialVersionUID = 1;
 
     private final String uid;
@@ -180,7 +180,7 @@ public abstract sealed class SamplingParams extends Model<PolicyModel> permits P
      * @param trained the defaults of the length and the stop strings, if any
      * @param usualTokens the default length otherwise
      */
-    final SamplingSettings sampling(Optional<CompletionLimits> trained, int usualTokens) {
+    final SamplingSettings sampling(Optional<CompletionLimits> trained, int usualTokens, List<String> usualStop) {
         return new SamplingSettings(
                 (hasSampler() || draws().samples() > 1) && !isSet(temperature) ? 1 : (Double) getOrDefault(temperature),
                 (Integer) getOrDefault(topK),
@@ -192,6 +192,6 @@ public abstract sealed class SamplingParams extends Model<PolicyModel> permits P
                         : trained.map(CompletionLimits::maxTokens).orElse(usualTokens),
                 isSet(stop)
                         ? List.of(getOrDefault(stop))
-                        : trained.map(CompletionLimits::stop).orElse(List.of()));
+                        : trained.map(CompletionLimits::stop).filter(own -> !own.isEmpty()).orElse(usualStop));
     }
 }

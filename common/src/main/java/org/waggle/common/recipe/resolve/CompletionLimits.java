@@ -23,6 +23,9 @@ import org.waggle.common.recipe.yaml.YamlText;
  * @param ofEpisodes whether the length bounds a whole episode rather than one turn
  */
 public record CompletionLimits(int maxTokens, List<String> stop, boolean ofEpisodes) implements Serializable {
+    /** The maximum completion length in inference, unless a model was trained with another. */
+    public static final int USUAL_TOKENS = 256;
+
     static final String MAX_TOKENS = "max-tokens";
     static final String STOP = "stop";
     private static final String EPISODES = "episodes";

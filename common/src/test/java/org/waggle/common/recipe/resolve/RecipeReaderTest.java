@@ -203,6 +203,13 @@ class RecipeReaderTest {
     }
 
     @Test
+    void aRunsNameMayBeInAnyScript() {
+        for (String name : List.of("größe-2", "模型", "हिन्दी", "نموذج_٢")) {
+            assertThat(sound.with("name: sound", "name: " + name).read().name()).isEqualTo(name);
+        }
+    }
+
+    @Test
     void valueOutOfRangeIsToldWithTheLineOfItsKey() {
         assertThat(sound.with("group-size: 8", "group-size: 1").refusal())
                 .isEqualTo("Invalid group-size: 1 (must be >= 2: one completion has no group to be compared with),"

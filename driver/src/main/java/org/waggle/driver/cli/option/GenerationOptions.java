@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.SamplingSettings;
+import org.waggle.common.recipe.resolve.CompletionLimits;
 import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.unread.GenerationSettings;
 import org.waggle.executor.rollout.inference.EpisodeRunner;
@@ -14,8 +15,6 @@ import picocli.CommandLine.Option;
 
 /** Sampling options of the commands that generate. Defaults come from {@code generation_config.json}. */
 public final class GenerationOptions {
-    private static final int MAX_TOKENS = 256;
-
     @Option(
             names = "--temperature",
             paramLabel = "N",
@@ -54,7 +53,7 @@ public final class GenerationOptions {
     @Option(
             names = "--stop",
             paramLabel = "TEXT",
-            description = "Stop sequence, excluded from the completion; may be repeated.")
+            description = "Stop sequence, excluded from the completion; may be repeated (default: the model's).")
     private List<String> stop = List.of();
 
     /**
@@ -99,13 +98,13 @@ public final class GenerationOptions {
                 minP != null ? minP : model.path("min_p").asDouble(0),
                 0,
                 maxTokens != null ? maxTokens : length,
-                stop);
+                stop.isEmpty() ? generation.stopStrings() : stop);
         generation.ignoredBy(settings).ifPresent(ModelOptions::printHint);
         return settings;
     }
 
     private static int fitting(GenerationSettings generation, int room) {
         return Math.max(
-                1, Math.min(room, generation.values().path("max_new_tokens").asInt(MAX_TOKENS)));
+                1, Math.min(room, generation.values().path("max_new_tokens").asInt(CompletionLimits.USUAL_TOKENS)));
     }
 }

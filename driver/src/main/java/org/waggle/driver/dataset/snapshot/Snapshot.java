@@ -46,12 +46,14 @@ import org.waggle.driver.dataset.validation.ValidatedRows;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.spark.files.CountedParquet;
+import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.prompt.task.Dataset;
 import org.waggle.executor.prompt.task.Decontamination;
 import org.waggle.executor.prompt.task.Packing;
 import org.waggle.executor.prompt.task.Preprocessing;
 import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.rollout.inference.SavedLimits;
 
 /**
  * Converts a dataset into a snapshot: problems sorted by question hash, in separate files for each bucket and split.
@@ -186,6 +188,9 @@ public record Snapshot(
                                 .map(part -> new Path(folder, part.file()))
                                 .toList(),
                         manifest.parts().stream().mapToLong(Part::rows).sum());
+        if (model != null && model.shape() instanceof TextShape text) {
+            observed.limits(settings, text.maxPositions()).ifPresent(new SavedLimits(storage, folder)::write);
+        }
         return manifest;
     }
 

@@ -32,8 +32,13 @@ record LengthCheck(RowTask settings, RequiredColumns required, ModelSpec model, 
      * @param excess the start of an error message about the limit that the row still exceeds, without the remedy; empty
      *     if the row fits
      * @param isUseful false if the row should have tokens in the loss but has none left
+     * @param length its tokens, as far as they are trained on; 0 if they were not counted
      */
-    record Result(Problem problem, String excess, boolean isUseful) {}
+    record Result(Problem problem, String excess, boolean isUseful, ProblemLength length) {
+        Result(Problem problem, String excess, boolean isUseful) {
+            this(problem, excess, isUseful, new ProblemLength(0, 0));
+        }
+    }
 
     /** Checks the length of a problem whose tokens are not stored in the snapshot. */
     Result of(Problem problem) {
@@ -52,12 +57,16 @@ record LengthCheck(RowTask settings, RequiredColumns required, ModelSpec model, 
         if (truncates && withAnswer(length, problem).total() > limit()) {
             Problem cut = new LengthLimit(settings.truncate(), limit()).storedIn(problem);
             return new Result(
-                    cut, promptExcess(cut), sequences(cut).stream().allMatch(each -> each.trainedTokens() > 0));
+                    cut,
+                    promptExcess(cut),
+                    sequences(cut).stream().allMatch(each -> each.trainedTokens() > 0),
+                    new ProblemLength(Math.min(length.prompt(), limit()), limit()));
         }
         int trained = split == Split.TRAIN && (required.reply() || required.pair())
                 ? withAnswer(length, problem).total()
                 : 0;
-        return new Result(problem, excess(length.total(), Math.max(length.prompt() + sampled(), trained)), true);
+        String excess = excess(length.total(), Math.max(length.prompt() + sampled(), trained));
+        return new Result(problem, excess, true, new ProblemLength(length.prompt(), trained));
     }
 
     /** Truncates and checks a problem's tokenized sequences, and stores them in the problem. */
@@ -85,7 +94,8 @@ record LengthCheck(RowTask settings, RequiredColumns required, ModelSpec model, 
         return new Result(
                 stored,
                 excess.isEmpty() ? promptExcess(stored) : excess,
-                kept.stream().allMatch(MaskedTokens::isTrained));
+                kept.stream().allMatch(MaskedTokens::isTrained),
+                new ProblemLength(kept.get(0).firstTrained(), longest(kept)));
     }
 
     private void requireKnownTokens(List<MaskedTokens> sequences) throws BadRow {

@@ -6,6 +6,7 @@ import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -15,6 +16,7 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.util.CollectionAccumulator;
 import org.apache.spark.util.LongAccumulator;
 import org.apache.spark.util.TaskCompletionListener;
+import org.waggle.common.recipe.resolve.CompletionLimits;
 import org.waggle.common.storage.CellJson;
 import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.format.PromptImageColumn;
@@ -89,6 +91,11 @@ public record ObservedSchema(
     /** Returns the summary's lines about what the rewards score; call it on the driver after the job. */
     public List<String> rewardLines(RowTask settings) {
         return survey(settings).rewards().lines();
+    }
+
+    /** Returns the limits for inference that the completions need, given the model's context length, if any. */
+    public Optional<CompletionLimits> limits(RowTask settings, int context) {
+        return survey(settings).longest().limits(context);
     }
 
     private PartitionSurvey survey(RowTask settings) {

@@ -14,6 +14,7 @@ public record PartitionSurvey(
         RepeatedPrompts prompts,
         RewardCoverage rewards,
         LabelBalance labels,
+        LongestParts longest,
         HintCounts hints)
         implements Serializable {
     /** Creates a survey of no rows. */
@@ -25,6 +26,7 @@ public record PartitionSurvey(
                 new RepeatedPrompts(),
                 new RewardCoverage(),
                 new LabelBalance(),
+                new LongestParts(),
                 new HintCounts());
     }
 
@@ -51,6 +53,7 @@ public record PartitionSurvey(
         prompts.addAll(later.prompts);
         rewards.addAll(later.rewards);
         labels.addAll(later.labels);
+        longest.addAll(later.longest);
         hints.addAll(later.hints);
     }
 }

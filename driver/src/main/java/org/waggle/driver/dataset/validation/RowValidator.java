@@ -97,7 +97,7 @@ public record RowValidator(
         try {
             JsonNode decoded = decoder.decode(row);
             observers.schema().add(decoded);
-            Row examined = validated(decoded, decoder.typed(row), () -> location.of(row));
+            Row examined = validated(decoded, decoder.typed(row), () -> location.of(row), observers);
             Future<Optional<String>> defect = filters.reasonToDrop(examined);
             return () -> Background.await(defect)
                     .map(reason -> observers.bad().dropped(reason, place))
@@ -130,7 +130,8 @@ public record RowValidator(
         }
     }
 
-    private Row validated(JsonNode row, ObjectNode typed, Supplier<String> location) throws BadRow {
+    private Row validated(JsonNode row, ObjectNode typed, Supplier<String> location, Observers observers)
+            throws BadRow {
         boolean opensEpisodes = required.consumers().openEpisodes();
         Problem problem = ValidatedRows.identified(read(row, typed));
         // Rows of token ids have no text to tell them apart.
@@ -143,10 +144,10 @@ public record RowValidator(
                     question.name() + problem.extra().getOrDefault(ReservedExtra.COLUMNS, row.toString()));
             problem = new Problem(question.name(), problem.prompt(), problem.chat(), problem.answer(), problem.extra());
         }
-        return checked(row, problem, question, location);
+        return checked(row, problem, question, location, observers);
     }
 
-    private Row checked(JsonNode row, Problem problem, Fingerprint question, Supplier<String> location) throws BadRow {
+    private Row checked(JsonNode row, Problem problem, Fingerprint question, Supplier<String> location, Observers observers) throws BadRow {
         boolean isHeldOut = heldOut || question.share() < cutoff;
         LengthCheck.Result fitted;
         try {
@@ -154,6 +155,9 @@ public record RowValidator(
             fitted = fitted(row, problem, isHeldOut ? Split.HELD_OUT : Split.TRAIN);
             if (fitted.excess().isEmpty()) {
                 RowStatus status = isHeldOut ? RowStatus.HELD_OUT : trainingStatus(problem);
+                if (status == RowStatus.TRAIN && fitted.isUseful() && (required.reply() || required.pair())) {
+                    observers.survey().longest().add(fitted.length());
+                }
                 return fitted.isUseful()
                         ? ValidatedRows.problem(fitted.problem(), sortKey(row, question), absent, status, buckets)
                         : ValidatedRows.counted(RowStatus.UNTRAINED);

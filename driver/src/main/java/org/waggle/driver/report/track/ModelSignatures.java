@@ -30,7 +30,8 @@ final class ModelSignatures {
         List<String> stop = Optional.ofNullable(model.limits())
                 .filter(limits -> !limits.ofEpisodes())
                 .map(CompletionLimits::stop)
-                .orElse(List.of());
+                .filter(own -> !own.isEmpty())
+                .orElseGet(model::stopStrings);
         return Optional.of(of(model.columns(), scores, stop));
     }
 

@@ -104,10 +104,12 @@ public record GenerationSettings(String file, JsonNode values) {
                                                 : "")));
     }
 
-    private List<String> stopStrings() {
+    /** Returns the strings at which the model's completions end. */
+    public List<String> stopStrings() {
         JsonNode stop = values.path(STOP_STRINGS);
         return (stop.isTextual() ? Stream.of(stop) : Json.elements(stop))
                 .map(JsonNode::asText)
+                .filter(text -> !text.isEmpty())
                 .toList();
     }
 

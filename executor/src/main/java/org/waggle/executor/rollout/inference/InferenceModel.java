@@ -23,6 +23,7 @@ import org.waggle.executor.model.QuantizedModels;
 import org.waggle.executor.model.SavedSettings;
 import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.policy.OpenPolicy;
+import org.waggle.executor.model.unread.GenerationSettings;
 
 /**
  * A model that is ready to be opened for inference, in this process or on an executor.
@@ -61,6 +62,11 @@ public record InferenceModel(
         }
         Optional.ofNullable(limits).ifPresent(known -> files.put(SavedSettings.LIMITS_FILE, known.write()));
         return files;
+    }
+
+    /** Returns the stop strings of the model's generation settings. */
+    public List<String> stopStrings() {
+        return GenerationSettings.of(spec().files()).stopStrings();
     }
 
     /** Returns whether this is a reward model with one output, or with an ensemble of heads. */
