@@ -26,6 +26,7 @@ phases:
     steps: 10
     problems: 2
     allocator: 8
+    objective: {kl-coefficient: 0}
     sampler: {settings: *sampling}
     optimizer: {learning-rate: 5e-5}
     evaluate-every: 5

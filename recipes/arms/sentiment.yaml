@@ -16,7 +16,7 @@ arms:
       - &groups "phases[0].problems=4"
   - name: grpo
     recipe: ../sentiment-raft.yaml
-    set: [*every, *steps, *samples, *groups, "phases[0].type=grpo"]
+    set: [*every, *steps, *samples, *groups, "phases[0].type=grpo", "phases[0].objective={kl-coefficient: 0}"]
   - name: ppo
     recipe: ../sentiment-raft.yaml
     set:

@@ -20,6 +20,7 @@ phases:
     model: policy
     steps: 40
     problems: 64
+    objective: {kl-coefficient: 0}
     sampler: {settings: {max-tokens: 17}}
     composer: {type: weighted-sum, weights: {judge: 1, gold: 0}}
     optimizer: {learning-rate: 1e-3, beta2: 0.95, schedule: {shape: linear, warm-up: 3}}

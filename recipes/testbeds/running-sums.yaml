@@ -42,6 +42,7 @@ phases:
     model: policy
     steps: 30
     problems: 64
+    objective: {kl-coefficient: 0}
     failed-rewards: drop
     composer: {type: weighted-sum, weights: {judge: 1, correct: 0}}
     sampler: {settings: {max-tokens: 12}}

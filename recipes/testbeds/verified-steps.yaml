@@ -56,6 +56,7 @@ phases:
     model: policy
     steps: 16
     problems: 16
+    objective: {kl-coefficient: 0}
     failed-rewards: drop
     sampler: {settings: *short}
     rewards: {correct: exact-match, process: {type: process-judge, judge: {<<: *judge, model: prm, votes: 1}}}

@@ -118,9 +118,9 @@ class MethodDefaultsTest {
     }
 
     @Test
-    void aLearnedRewardThatIsOnlyLoggedGetsNoKlPenalty() {
+    void aLearnedRewardThatIsNotTrainedOnGetsNoKlPenalty() {
         Recipe logged = read("grpo", MODEL, "rewards.math=math", "phases.grpo.composer.weights={math: 1, quality: 0}");
-        assertThat(logged.phases().get(0).usesReference()).isFalse();
+        assertThat(List.of(logged.phases().get(0), last("sample", MODEL))).noneMatch(PhaseRecipe::usesReference);
     }
 
     @Test

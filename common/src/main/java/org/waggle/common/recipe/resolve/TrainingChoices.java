@@ -114,7 +114,8 @@ record TrainingChoices(AutoValues recipe, Undecided key) {
 
     String klCoefficient() {
         boolean isLearned = rewardKinds().anyMatch(Reward.Kind::isLearned);
-        return isLearned && !hasKlInReward() && !isType(phase() + ".reference", "none") ? "0.05" : "0";
+        boolean isExempt = isType(phase() + ".selector", "none") || isType(phase() + ".reference", "none");
+        return isLearned && !isExempt && !hasKlInReward() ? "0.05" : "0";
     }
 
     String minReward() {

@@ -21,7 +21,8 @@ final class CsvEscape {
             StringBuilder window = new StringBuilder();
             for (int read = text.read(block); read > 0; read = text.read(block)) {
                 Matcher escaped = ESCAPED.matcher(window.append(block, 0, read));
-                if (window.indexOf("\"") >= 0 && escaped.find()) {
+                // Most blocks have neither pair, and looking for them is far faster than the pattern.
+                if ((window.indexOf("\"\"") >= 0 || window.indexOf("\\\"") >= 0) && escaped.find()) {
                     return escaped.group(1) == null ? '"' : '\\';
                 }
                 window.delete(0, Math.max(0, window.length() - ESCAPED_LENGTH));
