@@ -168,12 +168,20 @@ class BatchInferenceIT {
         String run = folder.resolve("run").toString();
         String export = folder.resolve("export").toString();
         Waggle.Outcome trained = Waggle.spark(
-                SharedSpark.MASTER, "train", "--method=sft", "--steps=1", "--batch-size=1", "--model=" + MODEL, "--data=" + rows, "--run=" + run);
+                SharedSpark.MASTER,
+                "train",
+                "--method=sft",
+                "--steps=1",
+                "--batch-size=1",
+                "--model=" + MODEL,
+                "--data=" + rows,
+                "--run=" + run);
         assertThat(trained.code()).as(trained.err()).isZero();
         assertThat(Waggle.run("export", run, export).code()).isZero();
 
         assertThat(List.of(run, export))
-                .map(source -> TableModel.open(SharedSpark.session(), source).model().limits())
+                .map(source ->
+                        TableModel.open(SharedSpark.session(), source).model().limits())
                 .containsOnly(new CompletionLimits(500, List.of(), false));
     }
 

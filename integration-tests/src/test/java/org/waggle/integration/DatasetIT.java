@@ -156,8 +156,7 @@ class DatasetIT {
 
         assertThat(counts(Waggle.spark("local[1]", "check", recipe, "--set", "task.invalid=drop")))
                 .startsWith("# data: 203 rows: ")
-                .contains(
-                        " held out, 1 dropped as too long, 1 dropped as invalid (1: column 'q' is null,")
+                .contains(" held out, 1 dropped as too long, 1 dropped as invalid (1: column 'q' is null,")
                 .endsWith("sums.jsonl line 204)");
     }
 

@@ -188,7 +188,9 @@ class JobsIT {
     void checkPrintsTheDefaultsAndLoadsTheCode() throws IOException {
         String recipe = recipe("nap");
 
-        assertThat(Waggle.run("check", recipe).out()).startsWith("format: 1\nname: nap\n").contains("    clip: 0.15\n");
+        assertThat(Waggle.run("check", recipe).out())
+                .startsWith("format: 1\nname: nap\n")
+                .contains("    clip: 0.15\n");
         assertThat(Waggle.run("check", recipe, "--set", "job.function.function=f")
                         .err())
                 .contains("has no attribute 'f'");

@@ -102,8 +102,7 @@ class RowHintsIT {
     @Test
     void listsOfAnswersAndCompletionsAreReported() throws IOException {
         String task = file("a.jsonl", "{'question':'Hi','answer':['Ho','Hey']}");
-        assertThat(shown(task, "sft, " + GRPO, "rewards.r=exact-match"))
-                .contains("read as one text: column 'answer'");
+        assertThat(shown(task, "sft, " + GRPO, "rewards.r=exact-match")).contains("read as one text: column 'answer'");
         assertThat(shown(file("b.jsonl", "{'instruction':'Hi','output':['Ho','No']}"), "sft"))
                 .contains("hint: lists or objects that are read as one text: column 'output'");
     }

@@ -79,7 +79,10 @@ public record ChangedData(JavaSparkContext spark, RunFolder run, Log log) {
                 return List.of();
             }
             // No new snapshot would equal one whose repeats were dropped.
-            return SnapshotManifest.read(storage(), stored).orElseThrow().counts().containsKey(RowStatus.DUPLICATE)
+            return SnapshotManifest.read(storage(), stored)
+                            .orElseThrow()
+                            .counts()
+                            .containsKey(RowStatus.DUPLICATE)
                     ? uncompared(rows, "its repeated rows were not stored", "")
                     : differences(recipe, task, required, stored);
         } catch (RunException e) {

@@ -49,8 +49,7 @@ class UnreadModelPartsTest {
         Said said = Said.to("", "generate", model.toString(), "3 + 4", "--max-tokens", "2");
 
         assertThat(said.code()).as(said.err()).isZero();
-        assertThat(said.err())
-                .containsOnlyOnce("hint: the model sets repetition_penalty 1.1 in its");
+        assertThat(said.err()).containsOnlyOnce("hint: the model sets repetition_penalty 1.1 in its");
     }
 
     @Test

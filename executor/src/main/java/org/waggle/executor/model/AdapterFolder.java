@@ -107,7 +107,8 @@ record AdapterFolder(Storage storage, Path folder, String baseRevision) {
                 spec,
                 stored.weights(spec.trained(), this::open),
                 base.weights(),
-                Stream.concat(base.hints().stream(), hints(adapter, stored, spec)).toList());
+                Stream.concat(base.hints().stream(), hints(adapter, stored, spec))
+                        .toList());
         return QuantizedModels.of(
                 labels == 0 ? model : model.with(classifier(spec)), new SavedSettings(storage, folder).quantization());
     }

@@ -99,7 +99,8 @@ class MethodDefaultsTest {
                         last("rloo").objective(),
                         last("{type: rloo, reference: none}", MODEL).objective(),
                         last("grpo", MODEL).objective(),
-                        last("{type: grpo, objective: {kl-coefficient: 0}}", MODEL).objective()))
+                        last("{type: grpo, objective: {kl-coefficient: 0}}", MODEL)
+                                .objective()))
                 .extracting(objective -> ((ClippedRatio) objective).klCoefficient())
                 .containsExactly(0.05, 0.05, 0.0, 0.0, 0.05, 0.0);
         assertThat(List.of("dapo", "gspo", "cispo")).allSatisfy(method -> {

@@ -192,6 +192,8 @@ public abstract sealed class SamplingParams extends Model<PolicyModel> permits P
                         : trained.map(CompletionLimits::maxTokens).orElse(usualTokens),
                 isSet(stop)
                         ? List.of(getOrDefault(stop))
-                        : trained.map(CompletionLimits::stop).filter(own -> !own.isEmpty()).orElse(usualStop));
+                        : trained.map(CompletionLimits::stop)
+                                .filter(own -> !own.isEmpty())
+                                .orElse(usualStop));
     }
 }

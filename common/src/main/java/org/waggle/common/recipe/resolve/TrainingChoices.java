@@ -101,7 +101,10 @@ record TrainingChoices(AutoValues recipe, Undecided key) {
     boolean needsCorrection() {
         return isType("rollouts", "vllm")
                 && recipe.at(phase() + ".completions").filter("drawn"::equals).isPresent()
-                && Components.find(read(Objective.class, phase() + ".objective").stream().toList(), DivergenceObjective.class)
+                && Components.find(
+                                read(Objective.class, phase() + ".objective").stream()
+                                        .toList(),
+                                DivergenceObjective.class)
                         .isEmpty()
                 && Stream.of(phase() + ".epochs", phase() + ".mini-batches").allMatch(this::isOne);
     }

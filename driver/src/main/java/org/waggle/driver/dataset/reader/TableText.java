@@ -30,7 +30,12 @@ public record TableText(Storage storage, List<Path> files) {
             String found = CsvDialect.of(text.head(), Set.of(), escape).separator();
             boolean isUsual = found.equals("\0") || text.head().lines().limit(1).anyMatch(line -> line.contains(usual));
             return Map.of(
-                    "sep", isUsual ? usual : found, "encoding", text.charset().name(), "escape", String.valueOf(escape));
+                    "sep",
+                    isUsual ? usual : found,
+                    "encoding",
+                    text.charset().name(),
+                    "escape",
+                    String.valueOf(escape));
         } catch (IOException e) {
             throw ReadFailure.unreadable(files.get(0), e);
         }

@@ -37,8 +37,8 @@ import org.waggle.driver.dataset.layout.StreamLogs;
 import org.waggle.executor.prompt.task.DataFormat;
 
 /**
- * Finds the files of a path: a file, a folder or a pattern. {@link FolderLayout} assigns their splits. Results
- * are sorted by path, and a path that does not exist is a {@link RunException}.
+ * Finds the files of a path: a file, a folder or a pattern. {@link FolderLayout} assigns their splits. Results are
+ * sorted by path, and a path that does not exist is a {@link RunException}.
  */
 public record DataFiles(Storage storage, DataFormat format) {
     private static final Pattern ESCAPED_URI =

@@ -84,7 +84,8 @@ public record FileSchemaInference(
                     scans,
                     settings,
                     path,
-                    spark -> TableSchemaInference.columns(OrcRows.open(spark, path, files).all(), path, generatesImages));
+                    spark -> TableSchemaInference.columns(
+                            OrcRows.open(spark, path, files).all(), path, generatesImages));
         }
         ColumnDetection detection = detection(format, files);
         SortedMap<String, String> roles = detection.roles(

@@ -147,7 +147,9 @@ public record RowValidator(
         return checked(row, problem, question, location, observers);
     }
 
-    private Row checked(JsonNode row, Problem problem, Fingerprint question, Supplier<String> location, Observers observers) throws BadRow {
+    private Row checked(
+            JsonNode row, Problem problem, Fingerprint question, Supplier<String> location, Observers observers)
+            throws BadRow {
         boolean isHeldOut = heldOut || question.share() < cutoff;
         LengthCheck.Result fitted;
         try {

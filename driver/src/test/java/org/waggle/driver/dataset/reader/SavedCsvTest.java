@@ -193,7 +193,8 @@ class SavedCsvTest {
 
     @Test
     void aTitleAboveTheHeaderIsSkipped() throws IOException {
-        for (String title : List.of("Report\n", "Report,,\n,,\n", "\"Sales,\nQ3\"\nExported:,2024\n\n", "sep=,\nReport\n")) {
+        for (String title :
+                List.of("Report\n", "Report,,\n,,\n", "\"Sales,\nQ3\"\nExported:,2024\n\n", "sep=,\nReport\n")) {
             assertThat(rows(title + CLEAN)).as(title).isEqualTo(ROWS);
             assertThat(rows((title + CLEAN).replace("\n", "\r\n"))).as(title).isEqualTo(ROWS);
         }

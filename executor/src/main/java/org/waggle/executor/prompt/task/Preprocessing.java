@@ -20,8 +20,7 @@ public sealed interface Preprocessing extends Component {
     }
 
     /** Tokenizes rows and builds their loss masks by Waggle's own rules, rather than TRL's. */
-    @Doc(
-            "Gives text prompts the chat template, and trains on the tokens that the model would generate.")
+    @Doc("Gives text prompts the chat template, and trains on the tokens that the model would generate.")
     record Standard() implements Preprocessing {}
 
     /** Tokenizes rows and builds their loss masks as TRL's trainers do. */

@@ -73,7 +73,8 @@ final class ComponentConfigs {
         if (BetaScheduler.clips(config)) {
             editable(config).put("clip_sample", false);
         }
-        if (config.integer("steps_offset", 0) != 1 && config.text("timestep_spacing", "leading").equals("leading")) {
+        if (config.integer("steps_offset", 0) != 1
+                && config.text("timestep_spacing", "leading").equals("leading")) {
             editable(config).put("steps_offset", 1);
         }
     }

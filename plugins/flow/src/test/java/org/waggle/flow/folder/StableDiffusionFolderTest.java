@@ -163,7 +163,8 @@ class StableDiffusionFolderTest {
         TinyPipeline pipeline = TinyPipeline.create(root);
         Files.copy(root.resolve("text_encoder/model.safetensors"), root.resolve("text_encoder/model.fp16.safetensors"));
         Files.copy(root.resolve(UNET + ".safetensors"), root.resolve(UNET + ".non_ema.safetensors"));
-        assertThat(new DiffusersFormat().files(pipeline.folder())).noneMatch(file -> file.matches(".*(fp16|non_ema).*"));
+        assertThat(new DiffusersFormat().files(pipeline.folder()))
+                .noneMatch(file -> file.matches(".*(fp16|non_ema).*"));
 
         pipeline.move(UNET + ".safetensors", UNET + ".fp16.safetensors");
 
