@@ -34,9 +34,9 @@ class TableTextTest {
     @Test
     void sparkIsToldTheSeparatorAndTheMarkedEncoding() throws IOException {
         assertThat(table(file("a.csv", CITIES, UTF_8)).csvOptions(","))
-                .isEqualTo(Map.of("sep", ";", "encoding", "UTF-8"));
+                .isEqualTo(Map.of("sep", ";", "encoding", "UTF-8", "escape", "\""));
         assertThat(table(file("b.csv", CITIES, UTF_16)).csvOptions(","))
-                .isEqualTo(Map.of("sep", ";", "encoding", "UTF-16BE"));
+                .isEqualTo(Map.of("sep", ";", "encoding", "UTF-16BE", "escape", "\""));
     }
 
     @Test

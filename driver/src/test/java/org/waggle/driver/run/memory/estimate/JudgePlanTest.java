@@ -26,6 +26,9 @@ import org.waggle.driver.recipe.ShippedRecipe;
 import org.waggle.driver.train.context.Placement;
 
 class JudgePlanTest {
+    /** A KL penalty would add the reference model to what the rewards need. */
+    private static final String NO_REFERENCE = "phases.grpo.objective.kl-coefficient=0";
+
     private static final String MODELS = "src/test/resources/reward-models/";
 
     private final Storage storage = new Storage(new Configuration());
@@ -33,7 +36,7 @@ class JudgePlanTest {
     private JudgePlan plan(String reward) throws IOException {
         return new JudgePlan(
                 new ShippedRecipe("arithmetic-grpo.yaml")
-                        .read(List.of("evaluators={}", "engine.slots=4", "rewards.other=" + reward)),
+                        .read(List.of("evaluators={}", "engine.slots=4", NO_REFERENCE, "rewards.other=" + reward)),
                 storage);
     }
 
