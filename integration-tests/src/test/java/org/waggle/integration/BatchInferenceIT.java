@@ -3,13 +3,12 @@ package org.waggle.integration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.apache.commons.io.FileUtils;
+import java.util.stream.Stream;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Encoders;
 import org.apache.spark.sql.Row;
@@ -149,7 +148,11 @@ class BatchInferenceIT {
         Row cut = first(model().setMaxTokens(12), query);
         String text = cut.getAs("prediction");
         String stop = text.substring(3, 5);
-        FileUtils.copyDirectory(new File(MODEL), copy.toFile());
+        try (Stream<Path> files = Files.list(Path.of(MODEL))) {
+            for (Path file : files.toList()) {
+                Files.copy(file, copy.resolve(file.getFileName()));
+            }
+        }
         Files.write(copy.resolve("generation_config.json"), Json.page(Map.of("stop_strings", List.of(stop))));
 
         Row stopped = model().setSource(copy.toString())

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.zip.GZIPOutputStream;
 import org.apache.hadoop.conf.Configuration;
@@ -89,11 +90,15 @@ class FileSchemaInferenceTest {
     }
 
     @Test
-    void aTitleAboveTheNamesIsTold() {
-        assertThatThrownBy(() -> columns("a.csv", "Sums of our school\nquestion,answer\n1+1=,2\n"))
+    void aTitleIsSkippedAboveUsualNamesAndToldAboveOthers() throws IOException {
+        for (String title : List.of("Sums of our school\n", "Sums,,\n,,\n")) {
+            assertThat(columns("a.csv", title + "question,answer,level\n1+1=,2,1\n"))
+                    .isEqualTo(columns("a.csv", "question,answer,level\n1+1=,2,1\n"));
+        }
+        assertThatThrownBy(() -> columns("a.csv", "Sums of our school\nsum,result\n1+1=,2\n"))
                 .hasMessageContaining("it has Sums of our school (set task.columns")
                 .hasMessageEndingWith("a CSV file needs a header line)");
-        assertThatThrownBy(() -> columns("a.csv", "Sums,,\n,,\nquestion,answer,level\n1+1=,2,1\n"))
+        assertThatThrownBy(() -> columns("a.csv", "Sums,,\n,,\nsum,result,level\n1+1=,2,1\n"))
                 .hasMessageEndingWith("(delete any lines above the header)");
     }
 
