@@ -22,6 +22,8 @@ import org.apache.spark.storage.BlockManagerId;
 import org.apache.spark.storage.RDDBlockId;
 import org.apache.spark.storage.StorageLevel;
 import org.apache.spark.util.io.ChunkedByteBuffer;
+import scala.reflect.ClassTag;
+import scala.reflect.ClassTag$;
 
 /**
  * All that lending asks of Spark's private interfaces. On an unknown Spark, a call may throw a {@link LinkageError}.
@@ -60,18 +62,7 @@ final class BlockManagerCalls {
      */
     static boolean put(Loan loan, ByteBuffer bytes, StorageLevel level, Runnable dropped)
             throws ReflectiveOperationException {
-        // The method has more parameters in Spark 4.3 than in 4.1. They get Scala's defaults.
-        Method put = Arrays.stream(BlockManager.class.getMethods())
-                .filter(method -> method.getName().equals("putBytes"))
-                .findAny()
-                .orElseThrow();
-        List<Object> arguments = new ArrayList<>(List.of(id(loan), new LentBytes(bytes, dropped), level, false));
-        while (arguments.size() < put.getParameterCount() - 1) {
-            String name = "putBytes$default$" + (arguments.size() + 1);
-            arguments.add(BlockManager.class.getMethod(name).invoke(manager()));
-        }
-        arguments.add(scala.reflect.ClassTag$.MODULE$.AnyRef());
-        if (!(Boolean) put.invoke(manager(), arguments.toArray())) {
+        if (!(Boolean) call(manager(), "putBytes", id(loan), new LentBytes(bytes, dropped), level, false)) {
             throw new IllegalStateException("Spark did not store " + id(loan));
         }
         return manager().memoryStore().contains(id(loan));
@@ -81,10 +72,34 @@ final class BlockManagerCalls {
      * Tells the driver that this executor has cached a block of an RDD that no task reads. The block is empty and is
      * not stored, so it cannot be evicted. Its level is memory, since a shuffle service could serve a file.
      */
-    static void reportCached(int rdd) {
-        manager()
-                .master()
-                .updateBlockInfo(manager().blockManagerId(), new RDDBlockId(rdd, 0), StorageLevel.MEMORY_ONLY(), 0, 0);
+    static void reportCached(int rdd) throws ReflectiveOperationException {
+        BlockId block = new RDDBlockId(rdd, 0);
+        call(
+                manager().master(),
+                "updateBlockInfo",
+                manager().blockManagerId(),
+                block,
+                StorageLevel.MEMORY_ONLY(),
+                0L,
+                0L);
+    }
+
+    /** Calls a method that has more parameters in later versions of Spark. Those get Scala's defaults. */
+    private static Object call(Object target, String name, Object... first) throws ReflectiveOperationException {
+        Method method = Arrays.stream(target.getClass().getMethods())
+                .filter(each -> each.getName().equals(name))
+                .findAny()
+                .orElseThrow(() -> new NoSuchMethodException(name));
+        List<Object> arguments = new ArrayList<>(List.of(first));
+        for (int i = first.length; i < method.getParameterCount(); i++) {
+            arguments.add(
+                    method.getParameterTypes()[i] == ClassTag.class
+                            ? ClassTag$.MODULE$.AnyRef()
+                            : target.getClass()
+                                    .getMethod(name + "$default$" + (i + 1))
+                                    .invoke(target));
+        }
+        return method.invoke(target, arguments.toArray());
     }
 
     /** Waits until Spark has stopped sending the block. */

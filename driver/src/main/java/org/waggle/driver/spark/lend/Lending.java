@@ -100,7 +100,7 @@ public final class Lending {
         if (SparkEnv.get().conf().getBoolean("spark.dynamicAllocation.enabled", false)) {
             try {
                 BlockManagerCalls.reportCached(rdd);
-            } catch (LinkageError e) {
+            } catch (ReflectiveOperationException | LinkageError e) {
                 LOG.debug("If this executor is released, its loans will be computed again", e);
             }
         }
