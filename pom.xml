@@ -24,68 +24,68 @@
   <properties>
     <!-- Waggle's version. The jars and both Python packages take it from here. -->
     <revision>0.3.0</revision>
+    <!-- The jars run on the Java that a cluster has, which is 17 for Spark 3.5. -->
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Fixed for reproducible builds. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <spark.version>4.1.1</spark.version>
-    <spark-ml.version>4.1.0</spark-ml.version>
-    <!-- These follow Spark: what its 4.1.1 distribution ships. Change them together with spark.version. -->
+    <spark.version>4.3.0</spark.version>
+    <!-- These follow Spark: what its 4.3.0 distribution ships. Change them together with spark.version. -->
     <scala.binary.version>2.13</scala.binary.version>
-    <scala.version>2.13.17</scala.version>
-    <hadoop.version>3.4.2</hadoop.version>
+    <scala.version>2.13.18</scala.version>
+    <hadoop.version>3.5.0</hadoop.version>
     <!-- The version that hadoop-aws is built with; only for S3A tests. -->
-    <aws.version>2.29.52</aws.version>
-    <arrow.version>18.3.0</arrow.version>
-    <commons-codec.version>1.19.0</commons-codec.version>
+    <aws.version>2.35.4</aws.version>
+    <arrow.version>19.0.0</arrow.version>
+    <commons-codec.version>1.22.0</commons-codec.version>
     <commons-compress.version>1.28.0</commons-compress.version>
-    <commons-io.version>2.21.0</commons-io.version>
+    <commons-io.version>2.22.0</commons-io.version>
     <commons-math.version>3.6.1</commons-math.version>
-    <commons-text.version>1.14.0</commons-text.version>
+    <commons-text.version>1.15.0</commons-text.version>
     <flatbuffers.version>25.2.10</flatbuffers.version>
-    <guava.version>33.4.8-jre</guava.version>
-    <jackson.version>2.20.0</jackson.version>
+    <guava.version>33.6.0-jre</guava.version>
+    <jackson.version>2.21.2</jackson.version>
     <kryo.version>4.0.3</kryo.version>
-    <parquet.version>1.16.0</parquet.version>
+    <parquet.version>1.17.0</parquet.version>
     <univocity.version>2.9.1</univocity.version>
-    <zstd.version>1.5.7-6</zstd.version>
+    <zstd.version>1.5.7-7</zstd.version>
     <slf4j.version>2.0.17</slf4j.version>
-    <snakeyaml.version>2.4</snakeyaml.version>
+    <snakeyaml.version>2.5</snakeyaml.version>
     <metrics.version>4.2.37</metrics.version>
-    <servlet.version>5.0.0</servlet.version>
+    <servlet.version>6.0.0</servlet.version>
     <!-- The sources that are written for the other Spark's servlet API. -->
     <servlet.foreign>**/JavaxOwnerFilter.java</servlet.foreign>
-    <log4j.version>2.24.3</log4j.version>
+    <log4j.version>2.25.4</log4j.version>
 
-    <djl.version>0.35.1</djl.version>
+    <djl.version>0.36.0</djl.version>
     <pytorch.version>2.7.1</pytorch.version>
     <!-- DJL's name of the libtorch platform. The profiles below detect it; override it with -Dplatform=linux-aarch64. -->
     <platform>linux-x86_64</platform>
     <waggle.kernels.skip>false</waggle.kernels.skip>
     <picocli.version>4.7.7</picocli.version>
     <!-- Arbitrary-precision real and complex arithmetic, for the math reward. -->
-    <apfloat.version>1.14.0</apfloat.version>
+    <apfloat.version>1.16.0</apfloat.version>
     <!-- Retries with backoff. -->
     <failsafe.version>3.3.2</failsafe.version>
     <!-- Linear-time regular expressions, since they run on the policy's output. -->
-    <re2j.version>1.8</re2j.version>
+    <re2j.version>1.9</re2j.version>
     <!-- 2.x and later want Jackson 3; Spark ships 2. -->
     <json-schema.version>1.5.9</json-schema.version>
-    <duckdb.version>2.0.0.1</duckdb.version>
-    <sqlite.version>3.54.1.0</sqlite.version>
-    <mcp.version>2.2.0</mcp.version>
+    <duckdb.version>2.0.1.0</duckdb.version>
+    <sqlite.version>3.55.0.0</sqlite.version>
+    <mcp.version>2.2.1</mcp.version>
     <!-- What the MCP SDK brings. -->
-    <reactor.version>3.9.0-RC1</reactor.version>
+    <reactor.version>3.9.1</reactor.version>
     <reactive-streams.version>1.0.4</reactive-streams.version>
     <progressbar.version>0.10.2</progressbar.version>
     <!-- Matches progressbar's dependency. -->
     <jline.version>3.29.0</jline.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <jspecify.version>1.0.1</jspecify.version>
 
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <!-- Matches Testcontainers' dependency. -->
     <docker-java.version>3.7.1</docker-java.version>
@@ -94,10 +94,10 @@
     <!-- Matches Spark's dependency. -->
     <protobuf.version>4.33.0</protobuf.version>
 
-    <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <palantir.version>2.103.0</palantir.version>
-    <checkstyle.version>12.3.1</checkstyle.version>
+    <checkstyle.version>14.6.0</checkstyle.version>
 
     <!-- Coverage slows every test down; -Djacoco.skip=false measures it. -->
     <jacoco.skip>true</jacoco.skip>
@@ -122,10 +122,10 @@
       --add-opens=java.base/jdk.internal.ref=ALL-UNNAMED
       --add-opens=java.base/sun.nio.ch=ALL-UNNAMED
       --add-opens=java.base/sun.nio.cs=ALL-UNNAMED
-      --add-opens=java.base/sun.security.action=ALL-UNNAMED
       --add-opens=java.base/sun.util.calendar=ALL-UNNAMED
       --add-opens=java.security.jgss/sun.security.krb5=ALL-UNNAMED
-      -Djdk.reflect.useDirectMethodHandle=false
+      --enable-native-access=ALL-UNNAMED
+      --sun-misc-unsafe-memory-access=allow
       -Dio.netty.tryReflectionSetAccessible=true
       -Dio.netty.allocator.type=pooled</spark.java.options>
     <!-- Tests end before the optimizing compiler has paid for itself, and verifying Spark's bytecode slows every start.
@@ -144,13 +144,13 @@
 
       <dependency><groupId>org.apache.spark</groupId><artifactId>spark-core_${scala.binary.version}</artifactId><version>${spark.version}</version></dependency>
       <dependency><groupId>org.apache.spark</groupId><artifactId>spark-sql_${scala.binary.version}</artifactId><version>${spark.version}</version></dependency>
-      <!-- Only its interfaces are used. They are the same in every 4.1 release, and need no further dependencies. -->
+      <!-- Only its interfaces are used, which need no further dependencies. -->
       <dependency>
-        <groupId>org.apache.spark</groupId><artifactId>spark-mllib_${scala.binary.version}</artifactId><version>${spark-ml.version}</version>
+        <groupId>org.apache.spark</groupId><artifactId>spark-mllib_${scala.binary.version}</artifactId><version>${spark.version}</version>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <dependency>
-        <groupId>org.apache.spark</groupId><artifactId>spark-mllib-local_${scala.binary.version}</artifactId><version>${spark-ml.version}</version>
+        <groupId>org.apache.spark</groupId><artifactId>spark-mllib-local_${scala.binary.version}</artifactId><version>${spark.version}</version>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <!-- Spark's serializer loads all ML types if it finds one. -->
@@ -259,17 +259,17 @@
       <plugins>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-site-plugin</artifactId><version>3.21.0</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.2.0</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-site-plugin</artifactId><version>3.22.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-shade-plugin</artifactId><version>3.6.2</version></plugin>
-        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.5.0</version></plugin>
+        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.8.1</version></plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version>
           <configuration><skipIfEmpty>true</skipIfEmpty></configuration>
         </plugin>
         <plugin>
-          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version>
+          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.7.0</version>
           <configuration>
             <groups>${unit.tags}</groups>
             <runOrder>random</runOrder>
@@ -283,7 +283,7 @@
           </configuration>
         </plugin>
         <plugin>
-          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId><version>3.6.1</version>
+          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId><version>3.7.0</version>
           <configuration>
             <runOrder>random</runOrder>
             <trimStackTrace>false</trimStackTrace>
@@ -307,7 +307,7 @@
     <plugins>
       <!-- Installed poms need the value of ${revision}, which Maven 3 does not insert. -->
       <plugin>
-        <groupId>org.codehaus.mojo</groupId><artifactId>flatten-maven-plugin</artifactId><version>1.7.3</version>
+        <groupId>org.codehaus.mojo</groupId><artifactId>flatten-maven-plugin</artifactId><version>1.10.2</version>
         <executions>
           <execution>
             <phase>verify</phase>
@@ -320,15 +320,15 @@
         </executions>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-enforcer-plugin</artifactId><version>3.7.0</version>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-enforcer-plugin</artifactId><version>3.8.0</version>
         <executions>
           <execution>
             <id>rules</id>
             <goals><goal>enforce</goal></goals>
             <configuration>
               <rules>
-                <requireJavaVersion><version>[17,18),[21,22)</version><message>Waggle is built with JDK 17 or 21, which Spark runs on; set JAVA_HOME to one.</message></requireJavaVersion>
-                <requireMavenVersion><version>3.8.7</version></requireMavenVersion>
+                <requireJavaVersion><version>25</version><message>Waggle is built with JDK 25 or later; set JAVA_HOME to one.</message></requireJavaVersion>
+                <requireMavenVersion><version>3.10</version></requireMavenVersion>
                 <requirePluginVersions/>
                 <banDuplicatePomDependencyVersions/>
                 <requireUpperBoundDeps/>
@@ -349,7 +349,7 @@
       </plugin>
 
       <plugin>
-        <groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>3.11.0</version>
+        <groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>3.12.0</version>
         <configuration>
           <java>
             <palantirJavaFormat><version>${palantir.version}</version><style>PALANTIR</style><formatJavadoc>true</formatJavadoc></palantirJavaFormat>
@@ -380,7 +380,7 @@
       </plugin>
 
       <plugin>
-        <groupId>org.jacoco</groupId><artifactId>jacoco-maven-plugin</artifactId><version>0.8.15</version>
+        <groupId>org.jacoco</groupId><artifactId>jacoco-maven-plugin</artifactId><version>0.8.16</version>
         <configuration><includes><include>org/waggle/**</include></includes></configuration>
         <executions>
           <execution>
@@ -492,7 +492,6 @@
       <id>spark-3.5</id>
       <properties>
         <spark.version>3.5.10</spark.version>
-        <spark-ml.version>${spark.version}</spark-ml.version>
         <scala.binary.version>2.12</scala.binary.version>
         <scala.version>2.12.18</scala.version>
         <hadoop.version>3.3.4</hadoop.version>

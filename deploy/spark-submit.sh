@@ -38,7 +38,8 @@ application_jar() {
   local jar=$root/application/target$variant/waggle${variant:+-spark3.5}.jar
   if [[ ! -f $jar || -n $(find "$root"/{.,plugins,application}/pom.xml "$root"/{common,executor,driver,plugins/*}/{pom.xml,src/main} -newer "$jar" -print -quit) ]]; then
     printf 'Building Waggle…\n' >&2
-    (cd "$root" && mvn -q -B -ntp ${WAGGLE_MAVEN_OPTIONS:-} -P"$profiles" -pl application -am package) >&2 || die 'Cannot build Waggle: see the messages above.'
+    find_build_tools
+    (cd "$root" && JAVA_HOME=$jdk mvn -q -B -ntp ${WAGGLE_MAVEN_OPTIONS:-} -P"$profiles" -pl application -am package) >&2 || die 'Cannot build Waggle: see the messages above.'
   fi
   echo "$jar"
 }
@@ -93,12 +94,12 @@ done
 (($# > 0)) || die 'Missing value: a recipe or a command (deploy/spark-submit.sh [OPTIONS OF SPARK-SUBMIT] RECIPE …)'
 
 if [[ -n ${SPARK_HOME:-} ]] && select_build_for_spark_home; then
-  java_found=$(java_of_spark_home) || die "Cannot find Java: set JAVA_HOME to Java ${java_versions/|/ or }"
+  java_found=$(java_of_spark_home) || die "Cannot find Java: set JAVA_HOME to Java $java_versions"
 else
   select_build_for_spark_submit
 fi
-[[ -n $cluster || $java_found =~ ^($java_versions)$ ]] ||
-  unsupported "Java $java_found with Spark $spark: set JAVA_HOME to Java ${java_versions/|/ or }"
+[[ -n $cluster ]] || has_version "$java_found" "$java_versions" ||
+  unsupported "Java $java_found with Spark $spark: set JAVA_HOME to Java $java_versions"
 
 [[ $1 != *.yaml && $1 != *.yml ]] || set -- train "$@"
 [[ $1 != serve ]] || java=" -XX:+ExitOnOutOfMemoryError$java"

@@ -7,14 +7,12 @@ from typing import Any
 
 from hatchling.builders.hooks.plugin.interface import BuildHookInterface
 
-# The launcher finds Java and Maven, or explains how to install them. The builds run in turn: Maven 3.8 does not lock
-# its local repository.
+# The launcher finds Java and Maven, or explains how to install them.
 BUILD = """
 . ./waggle
-find_java
-check_build_tools
+find_build_tools
 for profiles in quick quick,spark-3.5; do
-  mvn -q -B -ntp ${WAGGLE_MAVEN_OPTIONS:-} -P$profiles -pl application -am package
+  JAVA_HOME=$jdk mvn -q -B -ntp ${WAGGLE_MAVEN_OPTIONS:-} -P$profiles -pl application -am package
 done
 """
 

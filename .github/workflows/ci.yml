@@ -42,11 +42,14 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.11"
+          python-version-file: .python-version
       - name: Allow the user namespaces that isolate the test cluster's executors
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - name: Make room for PyTorch, Spark and the models

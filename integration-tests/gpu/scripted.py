@@ -19,7 +19,7 @@ def printed_by(file: str, log: Path | None = None) -> Any:
     folders = ["executor/src/main/torchscript", "integration-tests", "integration-tests/src/test/python"]
     path = os.pathsep.join([str(build.site()), *(str(ROOT / folder) for folder in folders)])
     variables = environment(**Gpus(tf32=False).environment(log), PYTHONPATH=path, PYTHONDONTWRITEBYTECODE="1")
-    command = [sys.executable, "-m", __name__, Path(__file__).with_name(file)]
+    command = [build.python(), "-m", __name__, Path(__file__).with_name(file)]
     return json.loads(subprocess.run(command, env=variables, stdout=subprocess.PIPE, check=True, timeout=600).stdout)
 
 

@@ -5,7 +5,6 @@ Both train the shapes of real models with rank-16 LoRA on all linear layers, in 
 
 import os
 import subprocess
-import sys
 from importlib.metadata import version
 from pathlib import Path
 
@@ -29,7 +28,7 @@ def peer_step(shape, method):
     arguments = [str(value) for value in (real_size(shape), method, ROWS, PROMPT, COMPLETION)]
 
     def make(out):
-        subprocess.run([sys.executable, script, *arguments], env=os.environ | gpus.environment(out), check=True)
+        subprocess.run([build.python(), script, *arguments], env=os.environ | gpus.environment(out), check=True)
 
     libraries = [version("transformers"), version("peft"), build.site().name]
     folder = cached(f"peer-{shape}-{method}", [script, repr(gpus), *arguments, *libraries], make)

@@ -2,7 +2,6 @@
 
 import json
 import subprocess
-import sys
 from pathlib import Path
 
 import pytest
@@ -47,7 +46,7 @@ def log(tmp_path_factory):
 @pytest.fixture(scope="module")
 def observed(log):
     variables = environment(**Gpus(memory_mib=(4096, 1024)).environment(log.folder), PYTHONPATH=str(build.site()))
-    command = [sys.executable, Path(__file__).with_name("planted.py"), build.site() / "torch/lib" / build.OPERATORS]
+    command = [build.python(), Path(__file__).with_name("planted.py"), build.site() / "torch/lib" / build.OPERATORS]
     return json.loads(subprocess.run(command, env=variables, stdout=subprocess.PIPE, check=True, timeout=600).stdout)
 
 

@@ -4,7 +4,6 @@ import json
 import os
 import re
 import shutil
-import sys
 from collections.abc import Iterator
 from dataclasses import dataclass
 from importlib.metadata import version
@@ -16,6 +15,7 @@ from safetensors.numpy import load_file
 from gpu.emulator import build
 from gpu.emulator.gpus import Gpus
 from gpu.users import GPU_EXECUTORS, TINY_MODEL, User, options
+from support import older
 from support.cli import QUICK_START, ROOT, from_jsonl, run
 from support.published import SMOLLM2, download
 from support.vision_models import COLORS, QUESTION, greedy, picture, png, save_vision_model
@@ -110,9 +110,8 @@ class Installation:
 def installed(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Installation]:
     wheel = os.environ.get("WAGGLE_WHEEL") or run(ROOT / "deploy/wheel.sh", cwd=ROOT).strip()
     folder = tmp_path_factory.mktemp("environment")
-    run(sys.executable, "-m", "venv", "--without-pip", folder, cwd=folder)
-    requirements = (f"{wheel}[gpu]", f"pyspark=={version('pyspark')}")
-    run(sys.executable, "-m", "uv", "pip", "install", "--python", folder, *requirements, cwd=folder)
+    # The extra installs PyTorch only for a Python that has its wheel.
+    older.environment(folder, f"{wheel}[gpu]", f"pyspark=={version('pyspark')}")
     installation = Installation(folder)
     build.install_under(installation.packages)
     yield installation

@@ -6,10 +6,12 @@ import shutil
 import subprocess
 import sys
 from functools import cache
+from importlib.metadata import version
 from pathlib import Path
 
 from gpu.cache import cached
 from gpu.emulator import stubs
+from support import older
 
 HERE = Path(__file__).resolve().parent
 TORCH = ("torch==2.7.1", "typing_extensions")
@@ -60,8 +62,20 @@ def extension(source: Path) -> Path:
 
 def packages(name: str, *requirements: str) -> Path:
     """Returns a folder with these Python packages, without their dependencies."""
-    install = [sys.executable, "-m", "pip", "install", "--quiet", "--no-deps", "--no-compile", *requirements, "--target"]
-    return cached(name, [sys.implementation.cache_tag, *requirements], lambda out: _run(*install, out))
+    install = [sys.executable, "-m", "pip", "install", "--quiet", "--no-deps", "--no-compile", "--python-version", older.PYTHON]
+    return cached(name, [older.PYTHON, *requirements], lambda out: _run(*install, *requirements, "--target", out))
+
+
+@cache
+def python() -> Path:
+    """Returns an interpreter that can import the PyTorch of `site`, and has what the tests' scripts use beside it."""
+    requirements = [f"{name}=={version(name)}" for name in ("transformers", "peft", "psutil", "py4j")]
+
+    def make(out: Path) -> None:
+        (out / "excluded.txt").write_text("torch")
+        older.environment(out, "--excludes", out / "excluded.txt", *requirements, "jinja2", "networkx", "sympy")
+
+    return cached("python", [older.PYTHON, *requirements], make) / "bin/python"
 
 
 def _torch() -> Path:

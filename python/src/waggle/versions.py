@@ -30,9 +30,9 @@ class Versions:
             raise Error(
                 f"Cannot run on Spark {self.spark} with Scala {self.scala}: use Spark 3.5 with Scala 2.12, or Spark 4.0 to 4.3"
             )
-        supported = ["17"] if self.is_spark_3 else ["17", "21"]
-        if str(self.java) not in supported:
-            raise Error(f"Cannot run on Java {self.java} with Spark {self.spark}: set JAVA_HOME to Java {' or '.join(supported)}")
+        supported = "17" if self.is_spark_3 else "17 or 21" if re.match(r"4\.[01]\.", self.spark) else "17, 21 or 25"
+        if str(self.java) not in re.findall(r"\d+", supported):
+            raise Error(f"Cannot run on Java {self.java} with Spark {self.spark}: set JAVA_HOME to Java {supported}")
 
     @property
     def is_spark_3(self) -> bool:
@@ -92,5 +92,5 @@ def _java(home: Path) -> int:
     output = subprocess.run(["bash", "-c", f"{JAVA} -version"], env=environment, capture_output=True, text=True).stderr
     version = re.search(r'version "(?:1\.)?(\d+)', output)
     if version is None:
-        raise Error("Cannot find Java: install Java 17 (Debian, Ubuntu: openjdk-17-jre-headless), or set JAVA_HOME to it")
+        raise Error("Cannot find Java: install Java 25, or 17 for a Spark before 4.2, or set JAVA_HOME to it")
     return int(version[1])

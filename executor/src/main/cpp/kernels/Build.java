@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  */
 public final class Build {
     /** Contraction would let each compiler fuse other operations. The library needs no C++ runtime. */
-    private static final List<String> FLAGS = words("-std=c++17 -O2 -ffp-contract=off -fno-math-errno"
+    private static final List<String> FLAGS = words("-std=c++23 -O2 -ffp-contract=off -fno-math-errno"
             + " -fno-strict-aliasing -fPIC -fvisibility=hidden -fno-exceptions -fno-rtti -fasynchronous-unwind-tables");
 
     /** The flags of each instruction set but the portable one, by CPU architecture. register.cpp chooses among them. */
@@ -161,7 +161,7 @@ public final class Build {
     private static void require(Result result, String step) {
         System.err.print(result.output());
         if (result.code() != 0) {
-            fail(("Cannot %s the CPU kernels: see the messages above (set CXX to a compiler for C++17, or build"
+            fail(("Cannot %s the CPU kernels: see the messages above (set CXX to a compiler for C++23, or build"
                             + " without them with -Dwaggle.kernels.skip)")
                     .formatted(step));
         }

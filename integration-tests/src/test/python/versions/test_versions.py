@@ -13,6 +13,7 @@ import pyarrow
 import pytest
 from safetensors.torch import load_file
 
+from support import older
 from support.chat_models import CHATML_PAD_EOS
 from support.cli import ROOT, SPARK, run
 from support.serving import MODEL, served
@@ -30,9 +31,9 @@ def in_parallel(*jobs):
         return list(pool.map(lambda job: job(), jobs))
 
 
-def install(venv: Path, *requirements: str | Path) -> Path:
+def install(venv: Path, python: str, *requirements: str | Path) -> Path:
     """Creates a virtual environment and installs the requirements one after another. A cache would keep 5 GB of builds."""
-    run(sys.executable, "-m", "venv", "--without-pip", venv, cwd=venv)
+    run(sys.executable, "-m", "uv", "venv", "--no-project", "--allow-existing", "--python", python, venv, cwd=venv)
     for requirement in requirements:
         run(sys.executable, "-m", "uv", "pip", "install", "--no-cache", "--python", venv, requirement, cwd=venv)
     return venv
@@ -51,7 +52,9 @@ def venvs(tmp_path_factory):
     with pytest.MonkeyPatch.context() as patch:
         for name in ("SPARK_HOME", "PYSPARK_PYTHON", "PYSPARK_DRIVER_PYTHON", "PYTHONPATH"):
             patch.delenv(name, raising=False)
-        yield in_parallel(lambda: install(old, f"pyspark=={OLDEST}", wheel), lambda: install(new, wheel))
+        yield in_parallel(
+            lambda: install(old, older.PYTHON, f"pyspark=={OLDEST}", wheel), lambda: install(new, sys.executable, wheel)
+        )
     shutil.rmtree(old)
     shutil.rmtree(new)
 
@@ -68,15 +71,16 @@ def hub_cache(tmp_path):
 
 @pytest.mark.slice
 def test_the_example_trains_the_same_weights(venvs, hub_cache, tmp_path):
-    def example(venv, master):
+    def example(venv, master, **variables):
         folder = tmp_path / venv.name
         folder.mkdir()
         script = shutil.copy(HERE / "example.py", folder)
-        run(venv / "bin/python", script, master, cwd=folder, HF_HUB_CACHE=str(hub_cache), **VARIABLES)
+        run(venv / "bin/python", script, master, cwd=folder, HF_HUB_CACHE=str(hub_cache), **VARIABLES, **variables)
         return json.loads((folder / "result.json").read_text()), folder / "models/concise/model.safetensors"
 
     (old, old_weights), (new, new_weights) = in_parallel(
-        lambda: example(venvs[0], "local-cluster[2,1,1024]"), lambda: example(venvs[1], "local-cluster[2,1,1024]")
+        lambda: example(venvs[0], "local-cluster[2,1,1024]", JAVA_HOME=older.java_home()),
+        lambda: example(venvs[1], "local-cluster[2,1,1024]"),
     )
 
     assert old["spark"] == OLDEST
@@ -115,7 +119,9 @@ def test_the_command_follows_spark_home_and_trains_the_same_weights(venvs, tmp_p
         run(venvs[1] / "bin/waggle", "train", recipe, "--run", name, *SPARK, cwd=tmp_path, **VARIABLES, **variables)
         return (tmp_path / name / "checkpoints/step-000002/policy/model.safetensors").read_bytes()
 
-    old, new = in_parallel(lambda: train("old", SPARK_HOME=spark_home(venvs[0])), lambda: train("new"))
+    old, new = in_parallel(
+        lambda: train("old", SPARK_HOME=spark_home(venvs[0]), JAVA_HOME=older.java_home()), lambda: train("new")
+    )
 
     assert old == new
     # A Parquet file names its writer, and this one is Spark 3.5's.
@@ -143,7 +149,9 @@ def test_the_jar_for_another_spark_is_rejected(venvs):
 
 
 def test_a_session_rejects_a_spark_home_of_another_version(venvs):
-    _, lines = failure(venvs[1] / "bin/python", "-c", "import waggle; waggle.session()", SPARK_HOME=spark_home(venvs[0]))
+    old = {"SPARK_HOME": spark_home(venvs[0]), "JAVA_HOME": older.java_home()}
+
+    _, lines = failure(venvs[1] / "bin/python", "-c", "import waggle; waggle.session()", **old)
 
     assert lines[-1].endswith(f"with Spark {OLDEST} in SPARK_HOME: run `pip install 'pyspark==3.5.*'`, or unset SPARK_HOME")
 

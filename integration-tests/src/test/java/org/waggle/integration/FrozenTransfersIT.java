@@ -32,6 +32,7 @@ import org.waggle.driver.spark.lend.Fetch;
 import org.waggle.driver.spark.lend.Lending;
 import org.waggle.driver.spark.lend.Loan;
 import org.waggle.driver.spark.lend.LostLoanException;
+import scala.Option;
 import scala.Tuple2;
 
 /** Each kind of transfer with a frozen machine ends, in a session that has none of Waggle's defaults. */
@@ -169,7 +170,9 @@ class FrozenTransfersIT {
                                 block,
                                 replica,
                                 StorageLevel.MEMORY_ONLY(),
-                                SparkTypes.anyTag())),
+                                SparkTypes.anyTag(),
+                                Option.empty(),
+                                false)),
                 () -> {
                     LENT.join().moveToDisk();
                     return "moved";

@@ -37,12 +37,15 @@ public record Versions(String spark, String scalaVersion, int java) implements S
 
     /** Returns whether this Spark version runs on this Java. Spark 3.5's Arrow fails on Java 21. */
     public boolean supportsJava() {
-        return java == 17 || (java == 21 && !isSpark3());
+        return java == 17 || (java == 21 && !isSpark3()) || (java == 25 && knowsJava25());
     }
 
     /** Returns the Java versions that this Spark version supports, as text for messages. */
     public String requiredJava() {
-        return isSpark3() ? "17" : "17 or 21";
+        if (isSpark3()) {
+            return "17";
+        }
+        return knowsJava25() ? "17, 21 or 25" : "17 or 21";
     }
 
     Optional<String> problem() {
@@ -66,6 +69,10 @@ public record Versions(String spark, String scalaVersion, int java) implements S
             return Optional.of("Cannot run this jar on Spark %s: use the Waggle jar %s -spark3.5 in its name"
                     .formatted(spark, isSpark3() ? "with" : "without"));
         }
+    }
+
+    private boolean knowsJava25() {
+        return !isSpark3() && !spark.matches("4\\.[01]\\..*");
     }
 
     private boolean isSpark3() {

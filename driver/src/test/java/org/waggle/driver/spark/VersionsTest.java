@@ -7,7 +7,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class VersionsTest {
     @ParameterizedTest
-    @CsvSource({"3.5.0,2.12.18,17", "3.5.5-amzn-0,2.12.18,17", "4.0.0,2.13.16,17", "4.3.1,2.13.18,21"})
+    @CsvSource({
+        "3.5.0,2.12.18,17",
+        "3.5.5-amzn-0,2.12.18,17",
+        "4.0.0,2.13.16,17",
+        "4.2.0,2.13.18,25",
+        "4.3.1,2.13.18,21"
+    })
     void supportedVersionsPass(String spark, String scala, int java) {
         assertThat(new Versions(spark, scala, java).problem()).isEmpty();
     }
@@ -21,7 +27,7 @@ class VersionsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"3.5.1,2.12.18,21,17", "4.1.1,2.13.17,25,17 or 21"})
+    @CsvSource({"3.5.1,2.12.18,21,17", "4.1.1,2.13.17,25,17 or 21", "4.3.0,2.13.18,26,'17, 21 or 25'"})
     void anUnsupportedJavaIsNamed(String spark, String scala, int java, String required) {
         assertThat(new Versions(spark, scala, java).problem())
                 .contains("Cannot run on Java %d with Spark %s: set JAVA_HOME to Java %s"

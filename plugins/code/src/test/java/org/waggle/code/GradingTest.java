@@ -46,7 +46,7 @@ class GradingTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            class Solution:~ def f(self, xs: List[int]) -> int: return max(xs) | assert Solution().f([4, 9]) == 9
+            class Solution:~ def f(self, xs): return List[int] and max(xs)     | assert Solution().f([4, 9]) == 9
             def f(xs): return reduce(math.gcd, xs)                             | assert f([12, 18]) == 6
             def f(n): return Counter([n]).most_common(), pow(n, 2, 5), inf     | assert f(3)[:2] == ([(3, 1)], 4)
             def f(n): return n and 1 + f(n - 1)                                | assert f(20000) == 20000

@@ -2,7 +2,7 @@ package org.waggle.driver.spark.access;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.security.PrivilegedAction;
+import java.lang.reflect.Method;
 import javax.security.auth.Subject;
 import org.apache.hadoop.security.Credentials;
 import org.apache.hadoop.security.UserGroupInformation;
@@ -37,18 +37,20 @@ public final class PrivateApplication {
 
     /**
      * Spark leaves a secret that it has created in the user's credentials, where it would override the one that a later
-     * context is given. Hadoop returns only copies of those, so this goes through their subject.
+     * context is given. Hadoop returns only copies of those, so this goes through their subject. Java 17 and 25 share
+     * no way to ask for the current one.
      */
-    @SuppressWarnings("removal") // Subject.current() needs Java 18.
     private static void forgetEarlierSecret() {
-        PrivilegedAction<Subject> current = () -> Subject.getSubject(java.security.AccessController.getContext());
         try {
-            UserGroupInformation.getCurrentUser()
-                    .doAs(current)
+            Method subject = UserGroupInformation.class.getDeclaredMethod("getSubject");
+            subject.setAccessible(true);
+            ((Subject) subject.invoke(UserGroupInformation.getCurrentUser()))
                     .getPrivateCredentials(Credentials.class)
                     .forEach(credentials -> credentials.removeSecretKey(SecurityManager.SECRET_LOOKUP_KEY()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("Cannot read the subject of Hadoop's user", e);
         }
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import org.apache.spark.QueryContext;
 import org.apache.spark.SparkException;
 import org.apache.spark.api.python.PythonException;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +17,8 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Component;
 import org.waggle.driver.spark.files.ClusterFailures;
 import org.waggle.executor.call.guard.Guarded;
+import scala.Option;
+import scala.collection.immutable.Map$;
 
 /** A user's code, a remote grader or a row may have the words of any fault of the machine. */
 class QuotedFailuresTest {
@@ -43,7 +46,12 @@ class QuotedFailuresTest {
                 ofJava,
                 new RunException(FailureKind.INPUT, "Cannot call graded: RuntimeError\n" + text),
                 new RunException(FailureKind.RESOURCE, "Cannot call the grader: it answered 507, " + text),
-                new PythonException("Traceback\nKeyError: " + text, null),
+                new PythonException(
+                        "Traceback\nKeyError: " + text,
+                        null,
+                        Option.empty(),
+                        Map$.MODULE$.empty(),
+                        new QueryContext[0]),
                 new NumberFormatException("For input string: " + text));
 
         for (Throwable cause : thrown) {
