@@ -277,7 +277,7 @@ def adapted(config, is_trained=False):
         ("0.19.1", SFTTrainer, ["messages", "completion"], "the header of the assistant's turn"),
         ("0.19.1", SFTTrainer, ["text"], None),
         ("0.19.1", DPOTrainer, ["prompt", "chosen", "rejected"], "a prompt starts with a BOS token only"),
-        ("1.20.0", DPOTrainer, ["prompt", "chosen", "rejected"], None),
+        ("1.21.0", DPOTrainer, ["prompt", "chosen", "rejected"], None),
         (
             "0.14.0",
             functools.partial(GRPOTrainer, reward_funcs=len),

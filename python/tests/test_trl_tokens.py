@@ -2,7 +2,6 @@
 
 import functools
 import shutil
-import warnings
 from pathlib import Path
 
 import pytest
@@ -105,27 +104,15 @@ def test_a_subclass_that_changes_the_text_is_refused(has_collator, tmp_path):
         trainer("SFT", tmp_path, {"text": "one and one is two"}, tokenizer, data_collator=collator).train()
 
 
-@pytest.mark.parametrize(
-    ("name", "row", "is_doubled"),
-    [
-        ("GRPO", {"prompt": "<|im_start|>user\n2 + 2?"}, True),
-        ("DPO", {"chosen": "<|im_start|>2 + 2 = 4", "rejected": "<|im_start|>2 + 2 = 5"}, True),
-        ("SFT", {"input_ids": [1, 1, 20, 21, 2]}, True),
-        ("SFT", {"input_ids": [20, 20, 21, 2]}, False),
-        ("SFT", {"text": "<b>2 + 2</b> = 4"}, False),
-    ],
-)
-def test_rows_that_start_with_two_bos_tokens_get_a_warning_even_if_no_tokenizer_is_passed(name, row, is_doubled, tmp_path):
+def test_text_that_starts_with_a_bos_token_gets_no_second_one(spark, tmp_path):
     folder = shutil.copytree(BASE, tmp_path / "base")
     # As in Llama 3, the template and the tokenizer each write the BOS token.
     tokenizer = AutoTokenizer.from_pretrained(BASE, bos_token="<|im_start|>")
     tokenizer.backend_tokenizer.post_processor = TemplateProcessing("<|im_start|> $A", special_tokens=[("<|im_start|>", 1)])
     tokenizer.save_pretrained(folder)
-    trained = trainer(name, tmp_path / "out", row, model=str(folder))
+    prompt = "<|im_start|>user\n2 + 2?"
 
-    with warnings.catch_warnings():
-        warnings.simplefilter("ignore", waggle.RunWarning)
-        trained.train()
+    trainer("GRPO", tmp_path / "out", {"prompt": prompt}, model=str(folder)).train()
 
-    messages = [warning.message for warning in trained.warnings if warning.name == "second-bos"]
-    assert ["pass messages instead of rendered text" in message for message in messages] == [True] * is_doubled
+    sampled = spark.read.parquet(str(tmp_path / "out/run/rollouts")).first()
+    assert sampled.prompt_tokens == tokenizer.encode(prompt, add_special_tokens=False)

@@ -186,8 +186,8 @@ def test_the_run_of_a_script_captures_its_own_output_but_not_waggles(tmp_path):
 
         with wandb.init():
             Terminal().show("Patient 1\\n")
-            hint(RunWarning("second-bos", "Patient 2"))
-            warn(RunWarning("second-bos", "Patient 3"))
+            hint(RunWarning("padding-trained", "Patient 2"))
+            warn(RunWarning("padding-trained", "Patient 3"))
             print("of the script")
     """
 

@@ -14,7 +14,7 @@ from waggle.trl._configs import CONFIGS
 from waggle.trl._plan import Plan
 
 # The release of TRL whose defaults and rules this package has.
-FOLLOWED_TRL = "1.20"
+FOLLOWED_TRL = "1.21"
 # What Unsloth 2026.10 gives every config, as far as that changes the trained model.
 _UNSLOTH: dict[str, Any] = {
     "learning_rate": 5e-5,

@@ -42,7 +42,6 @@ from waggle.trl import (
     _reward_funcs,
     _runs,
     _runtime,
-    _second_bos,
     _support,
     _table,
     _teacher,
@@ -331,7 +330,6 @@ class Trainer(Outputs, metaclass=_TrainerType):
             has_environment=has_environment,
         )
         variables = _tokenizer_check.template_variables(plan, self._policy.tokenizer, data.roles, data.sample)
-        _second_bos.warn_of(plan, source.path, data.roles, data.sample)
         keywords = plan.keywords | ({} if source.adapter is None else {"lora": None})
         keywords |= _teacher.keywords(plan, self._scratch)
         settings = data.settings | (_data.chat_format(self.args, variables) if variables else {}) | plan.settings

@@ -73,7 +73,8 @@ def by_trl(row: Row, tokenizer: PreTrainedTokenizerFast, masking_template: str |
         if is_conversational(row):
             ids = tokenizer.apply_chat_template(row["prompt"], add_generation_prompt=True)["input_ids"]
         else:
-            ids = tokenizer(row["prompt"])["input_ids"]
+            has_bos = tokenizer.bos_token is not None and row["prompt"].startswith(tokenizer.bos_token)
+            ids = tokenizer(row["prompt"], add_special_tokens=not has_bos)["input_ids"]
         return [[(token, False) for token in ids]]
     example = _prepared(SFTTrainer, row, tokenizer, masking_template)
     # No loss is computed for the first token, which nothing predicts.

@@ -51,11 +51,6 @@ def _up_to_eos(tokens: Tokens, eos: int) -> Tokens:
     return tokens[: max(index for index, (token, _) in enumerate(tokens) if token == eos) + 1]
 
 
-@intended("one-bos")
-def _with_one_bos(tokens: Tokens, bos: int | None) -> Tokens:
-    return [(bos, False), *tokens[2:]] if [token for token, _ in tokens[:2]] == [bos, bos] else tokens
-
-
 @intended("fixed-date")
 def _undated(text: str) -> str:
     return re.sub(r"Today Date: .*", "Today Date:", text)
@@ -79,7 +74,7 @@ def _view(sequences: list[Tokens], tokenizer: PreTrainedTokenizerFast, row: Row)
 
 
 def _expected(row: Row, tokenizer: PreTrainedTokenizerFast) -> list[object]:
-    sequences = [_with_one_bos(tokens, tokenizer.bos_token_id) for tokens in by_trl(row, tokenizer)]
+    sequences = by_trl(row, tokenizer)
     if "messages" in row or isinstance(row.get("completion"), list):
         sequences = [_up_to_eos(sequences[0], tokenizer.eos_token_id)]
     if "messages" not in row:

@@ -276,8 +276,6 @@ public enum WarningKind {
             "`DataCollatorForCompletionOnlyLM` did not find a template in some rows, so they are not trained on. Raise `max_length` if truncation removed it, or pass the token ids that it has within a row."),
     TEMPLATE_TOKENS_NOT_ADDED(
             "The template of `chat_template_path` uses added tokens that the model lacks, so they are split into ordinary tokens. To add them, pass the model and tokenizer that `trl.clone_chat_template` returns."),
-    SECOND_BOS(
-            "Rows start with two BOS tokens, as in current TRL, because rendered text has one and the tokenizer adds another. Pass messages instead of rendered text, or remove the token from the text."),
     GLOBALS_NOT_SENT(
             "A function evaluates code with `eval` or `exec`, and some global variables were not sent to the executors with it. If that code needs one, name it in the function."),
     CALLBACK_EVENT_NOT_DELIVERED(

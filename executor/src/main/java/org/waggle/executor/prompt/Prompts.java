@@ -147,15 +147,12 @@ public final class Prompts {
         }
         PromptImages images = images(problem);
         String text = images.expanded(images.counted(text(problem)));
-        int[] ids = images.inPrompt(isChat(problem) ? tokenizer.encode(text) : standalone(problem, text));
+        int[] ids = images.inPrompt(isChat(problem) ? tokenizer.encode(text) : standalone(text));
         return LengthLimit.of(problem).map(limit -> limit.cutPrompt(ids)).orElse(ids);
     }
 
-    private int[] standalone(Problem problem, String text) {
-        int[] ids = tokenizer.encodeSequence(text);
-        return trains(problem, ReservedExtra.VERBATIM)
-                ? ids
-                : tokenizer.specialTokens().withOneBos(ids);
+    private int[] standalone(String text) {
+        return tokenizer.specialTokens().withOneBos(tokenizer.encodeSequence(text));
     }
 
     /** Splits a token sequence into the input passages of a reward model; empty for a language model. */
@@ -217,7 +214,7 @@ public final class Prompts {
     int[] whole(Problem problem, String text) {
         PromptImages images = images(problem);
         if (!isChat(problem)) {
-            return images.in(ended(standalone(problem, images.expanded(problem.prompt() + text))));
+            return images.in(ended(standalone(images.expanded(problem.prompt() + text))));
         }
         ObjectNode chat = chat(problem, ChatJson.completion(problem, text)).put(GENERATION, false);
         return images.in(tokenizer.encode(images.expanded(render(chat))));

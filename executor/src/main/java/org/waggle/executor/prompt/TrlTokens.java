@@ -49,8 +49,13 @@ public record TrlTokens(Prompts prompts, ObjectNode variables, Problem problem) 
         return images.inPrompt(prompts.tokenizer().encode(images.expanded(images.counted(text))));
     }
 
+    /** A text that starts with BOS gets no special tokens. */
     private int[] encodeSequence(String text) {
-        return ProblemImages.any(problem) ? encode(text) : prompts.tokenizer().encodeSequence(text);
+        if (ProblemImages.any(problem)) {
+            return encode(text);
+        }
+        int[] ids = prompts.tokenizer().encodeSequence(text);
+        return prompts.tokenizer().specialTokens().withOneBos(ids).length < ids.length ? encode(text) : ids;
     }
 
     /**

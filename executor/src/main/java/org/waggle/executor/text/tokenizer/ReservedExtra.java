@@ -37,7 +37,7 @@ public final class ReservedExtra {
     /** Value of {@link #TRAINED}: completions continue the prompt as plain text, without a chat template. */
     public static final String CONTINUATION = "continuation";
 
-    /** Value of {@link #TRAINED}: as {@link #CONTINUATION}, and a prompt that starts with BOS may get a second one. */
+    /** Value of {@link #TRAINED}: as {@link #CONTINUATION}, for a row under TRL's preprocessing. */
     public static final String VERBATIM = "verbatim";
 
     /** The row's {@link LengthLimit}, if it is truncated. */
