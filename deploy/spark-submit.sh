@@ -109,7 +109,7 @@ if [[ -n $cluster ]]; then
   # The driver's process gets the umask of the cluster's daemon.
   options=(--conf "spark.hadoop.waggle.umask=$(umask)" ${options[@]+"${options[@]}"})
   # Standalone clusters start the driver without the module options that Spark needs; elsewhere these are redundant.
-  opens=
+  opens="-XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED "
   for package in java.lang java.lang.invoke java.lang.reflect java.io java.net java.nio java.util java.util.concurrent \
     java.util.concurrent.atomic jdk.internal.ref sun.nio.ch sun.nio.cs sun.security.action sun.util.calendar; do
     opens+="--add-opens=java.base/$package=ALL-UNNAMED "

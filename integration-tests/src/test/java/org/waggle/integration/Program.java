@@ -14,6 +14,8 @@ import java.util.concurrent.TimeUnit;
 /** Runs external programs. */
 final class Program {
     private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final List<String> SPARK_OPTIONS =
+            List.of("--add-opens", "--enable-native-access", "--sun-misc-unsafe-memory-access", "-Dio.netty");
 
     private Program() {}
 
@@ -28,7 +30,7 @@ final class Program {
         command.addAll(ChildJvms.options());
         command.addAll(options);
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-                .filter(option -> option.startsWith("--add-opens") || option.startsWith("-Dio.netty"))
+                .filter(option -> SPARK_OPTIONS.stream().anyMatch(option::startsWith))
                 .forEach(command::add);
         command.addAll(List.of("-cp", ChildJvms.classPath(), type));
         return command;
