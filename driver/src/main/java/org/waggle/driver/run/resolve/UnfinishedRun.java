@@ -26,6 +26,8 @@ public final class UnfinishedRun {
             return;
         }
         RunFolder run = folders.open(name);
+        // The state of a later release's run cannot be read, and reading its recipe says so.
+        run.readPublicRecipe(storage);
         RunStatus status = new RunCatalog(storage, run.root()).runs().get(0);
         CheckpointStore store = new CheckpointStore(storage, run.checkpoints());
         int steps = status.progress().steps();
