@@ -41,7 +41,7 @@ class ClusterBench {
     private Path folder;
 
     /** What a step is. */
-    private enum Work {
+    enum Work {
         /** 64 demonstrations and one update. */
         SUPERVISED {
             @Override

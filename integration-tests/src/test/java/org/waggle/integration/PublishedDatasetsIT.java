@@ -35,7 +35,7 @@ class PublishedDatasetsIT {
      * @param files its data files, separated by spaces; all have the same columns
      * @param row in which # stands for the row's number, and ? for a boolean that alternates
      */
-    private record Published(String name, List<String> phases, String files, String row) {
+    record Published(String name, List<String> phases, String files, String row) {
         @Override
         public String toString() {
             return name;

@@ -7,7 +7,6 @@ import static org.waggle.integration.VllmRuns.LORA;
 import static org.waggle.integration.VllmRuns.MODEL;
 import static org.waggle.integration.VllmRuns.SAMPLES_PER_STEP;
 import static org.waggle.integration.VllmRuns.on;
-import static org.waggle.integration.VllmRuns.values;
 import static org.waggle.integration.VllmRuns.weights;
 
 import java.io.IOException;
@@ -134,7 +133,7 @@ class VllmIT {
                         "\"watermarking\":false",
                         "\"skip_special_tokens\":true"));
 
-        double[] served = values(runs.trained("served", stop, "--steps=1", on(first)), "logp_policy");
+        double[] served = VllmRuns.values(runs.trained("served", stop, "--steps=1", on(first)), "logp_policy");
 
         assertThat(served).hasSizeLessThan(24 * SAMPLES_PER_STEP / 2);
     }
@@ -146,10 +145,10 @@ class VllmIT {
         RunFiles served = runs.trained("served", ppo, "--top-k=1", "--steps=2", on(first));
         RunFiles local = runs.trained("local", ppo, "--top-k=1", "--steps=2");
         for (String column : List.of("logp_sampled", "logp_policy", "entropy")) {
-            assertThat(values(served, column))
+            assertThat(VllmRuns.values(served, column))
                     .as(column)
                     .isNotEmpty()
-                    .containsExactly(values(local, column), within(1e-3));
+                    .containsExactly(VllmRuns.values(local, column), within(1e-3));
         }
         assertThat(served.metrics().get(1).number("loss").orElseThrow())
                 .isCloseTo(local.metrics().get(1).number("loss").orElseThrow(), within(1e-3));
@@ -158,7 +157,9 @@ class VllmIT {
     @Test
     void aMethodThatSelectsTokensByEntropyGetsEntropies() {
         RunFiles run = runs.trained("run", "--set=phases.rl.advantage=top-entropy-tokens", "--steps=1", on(first));
-        assertThat(DoubleStream.of(values(run, "entropy"))).isNotEmpty().allMatch(entropy -> entropy > 1);
+        assertThat(DoubleStream.of(VllmRuns.values(run, "entropy")))
+                .isNotEmpty()
+                .allMatch(entropy -> entropy > 1);
     }
 
     @Test

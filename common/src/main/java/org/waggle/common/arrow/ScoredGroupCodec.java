@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.waggle.common.arrow.GroupColumns.Row;
@@ -77,7 +78,9 @@ public final class ScoredGroupCodec {
 
     private static Scores scores(String name, List<Map<String, Double>> values, List<Map<String, double[]>> steps) {
         return new Scores(
-                values.stream().mapToDouble(row -> row.get(name)).toArray(),
+                values.stream()
+                        .mapToDouble(row -> Objects.requireNonNull(row.get(name)))
+                        .toArray(),
                 steps.stream().map(row -> row.get(name)).toArray(double[][]::new));
     }
 }

@@ -111,7 +111,7 @@ public record Trials(
     public Optional<Trial> leader() {
         return trials.stream()
                 .filter(trial -> trial.failure().isEmpty() && !trial.scores().isEmpty())
-                .min(Comparator.comparing((Trial trial) -> -trial.scores().size())
+                .min(Comparator.comparingInt((Trial trial) -> -trial.scores().size())
                         .thenComparing(
                                 trial -> trial.scores().get(trial.scores().size() - 1), bestFirst()));
     }

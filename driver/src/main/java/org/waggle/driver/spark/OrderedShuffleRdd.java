@@ -81,6 +81,7 @@ final class OrderedShuffleRdd<V> extends CustomRdd<V> {
             return fetched.isEmpty() ? endOfData() : fetched.remove();
         }
 
+        @SuppressWarnings("deprecation") // Spark 4.2 and earlier lack the successor of shuffleManager.
         private void fetch(int from, int to) {
             ShuffleReader<Integer, V> reader = SparkEnv.get()
                     .shuffleManager()

@@ -29,7 +29,7 @@ public record KeywordNames(
         Optional<String> common = Setting.ALL.stream()
                 .filter(setting -> NUMBERS.contains(setting.type()))
                 .filter(setting -> setting.keys().stream().anyMatch(own -> isNamedBy(own, path)))
-                .min(Comparator.comparing(setting -> setting.keys().size()))
+                .min(Comparator.comparingInt(setting -> setting.keys().size()))
                 .flatMap(setting -> setting.names().stream()
                         .flatMap(name -> keyword(name).stream())
                         .findFirst());

@@ -124,6 +124,7 @@ final class RowsWithColumns implements Iterator<Row> {
      * @param key the model's key in this JVM's cache
      * @param setting the user's number of slots, or {@link SlotPlanner#AUTO}
      */
+    @SuppressWarnings("deprecation") // Spark 4.2 and earlier lack the successor of cpus.
     RowsWithColumns(Iterator<Row> rows, InferenceModel model, String key, Work work, Layout layout, int setting) {
         this.layout = layout;
         layout.finished().add(0L);

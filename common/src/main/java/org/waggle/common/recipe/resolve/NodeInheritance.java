@@ -78,7 +78,7 @@ record NodeInheritance(YamlNode.Mapping recipe) {
         if (to instanceof YamlNode.Mapping mapping) {
             from.values().forEach((key, value) -> {
                 YamlNode explicit = valueOrDefault(mapping, key, value);
-                if (value instanceof YamlNode.Mapping below && explicit != value) {
+                if (value instanceof YamlNode.Mapping below && !explicit.equals(value)) {
                     merge(below, explicit);
                 }
             });

@@ -105,10 +105,11 @@ public final class RecordReader {
         String name = (String) ScalarReader.read(String.class, type, below(path, TYPE));
         Class<?> component = known.get(name);
         if (component == null) {
+            boolean isBare = node instanceof YamlNode.Scalar;
             String choice = Names.choice(name, schema.names(axis));
             String what = "Unknown %s type: %s (%s%s)"
-                    .formatted(Names.ofAxis(axis), name, choice, type == node ? schema.orPath(axis, name) : "");
-            throw failure(what, type, type == node ? path : below(path, TYPE));
+                    .formatted(Names.ofAxis(axis), name, choice, isBare ? schema.orPath(axis, name) : "");
+            throw failure(what, type, isBare ? path : below(path, TYPE));
         }
         Map<String, YamlNode> keys = new LinkedHashMap<>(mapping.values());
         keys.remove(TYPE);
@@ -161,7 +162,7 @@ public final class RecordReader {
         String key = cause instanceof InvalidValueException invalid ? invalid.key() : "";
         YamlNode value = YamlPath.nearest(mapping, key);
         return new RunException(
-                FailureKind.INPUT, at(message, value, value == mapping ? path : below(path, key)), cause);
+                FailureKind.INPUT, at(message, value, value.equals(mapping) ? path : below(path, key)), cause);
     }
 
     private static YamlNode.Mapping mapping(YamlNode node, String path, String rule) {

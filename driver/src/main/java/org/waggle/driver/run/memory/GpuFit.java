@@ -130,7 +130,7 @@ public record GpuFit(long bytes, int lanes, boolean mayHoldState) {
         boolean isDivided = run.gpus().span(run.engine()) > 1;
         return best(sizes.stream()
                 .flatMap(tokens -> offloads.stream().map(each -> each.withEngine("micro-batch-tokens", tokens)))
-                .sorted(Comparator.comparing(each -> lateness(each.engine().offload(), isDivided)))
+                .sorted(Comparator.comparingInt(each -> lateness(each.engine().offload(), isDivided)))
                 .toList());
     }
 

@@ -3,6 +3,7 @@ package org.waggle.driver.train.rollout;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.SortedMap;
@@ -63,7 +64,8 @@ public final class StepMetrics {
         metrics.put("reward/std", mean(batch.stream().mapToDouble(group -> deviation(group.rewards()))));
         for (String channel : samples.get(0).channels().keySet()) {
             samples.stream()
-                    .mapToDouble(sample -> sample.channels().get(channel))
+                    .mapToDouble(
+                            sample -> Objects.requireNonNull(sample.channels().get(channel)))
                     .filter(score -> !Double.isNaN(score))
                     .average()
                     .ifPresent(mean -> metrics.put("reward/" + channel, mean));
@@ -107,7 +109,8 @@ public final class StepMetrics {
                 .ifPresent(std -> metrics.put("reward_std", std));
         for (String channel : samples.get(0).channels().keySet()) {
             sampleDeviation(samples.stream()
-                            .mapToDouble(sample -> sample.channels().get(channel)))
+                            .mapToDouble(sample ->
+                                    Objects.requireNonNull(sample.channels().get(channel))))
                     .ifPresent(std -> metrics.put("reward_std/" + channel, std));
         }
         IntSummaryStatistics lengths =

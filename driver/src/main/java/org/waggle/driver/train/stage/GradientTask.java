@@ -78,7 +78,7 @@ record GradientTask(
 
     private static List<TrainingItem> items(Iterator<ArrowBatch> batches) {
         List<TrainingItem> items = new ArrayList<>(Batches.rows(batches, TrainingItemCodec::decode));
-        items.sort(Comparator.comparing(TrainingItem::group).thenComparing(item -> item.samples()[0]));
+        items.sort(Comparator.comparing(TrainingItem::group).thenComparingInt(item -> item.samples()[0]));
         return items;
     }
 

@@ -60,6 +60,7 @@ final class Tests {
         return value instanceof String || value instanceof List || value instanceof Map;
     }
 
+    @SuppressWarnings("ReferenceEquality") // Jinja's sameas compares lists and maps by identity.
     private static boolean isSame(Object value, Object other) {
         return value == other || (!(value instanceof List) && !(value instanceof Map) && value.equals(other));
     }

@@ -33,6 +33,7 @@ record VerifiedBroadcast(Broadcast<byte[]> json, int pairs, int skipped) impleme
     private static final int SHOWN = 60;
 
     /** The tasks of a JVM get the same array, and so share one index for as long as Spark holds it. */
+    @SuppressWarnings("UndefinedEquals")
     private static final Map<byte[], VerifiedPairs> INDEXED = Collections.synchronizedMap(new WeakHashMap<>());
 
     /**

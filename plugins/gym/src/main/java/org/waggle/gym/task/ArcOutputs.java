@@ -148,7 +148,7 @@ final class ArcOutputs {
     static int[] ofOneColor(int[] row) {
         int max = IntStream.rangeClosed(1, 9)
                 .boxed()
-                .max(Comparator.comparing(color -> count(row, color).length))
+                .max(Comparator.comparingInt(color -> count(row, color).length))
                 .orElseThrow();
         return ArcRule.row(row.length, index -> row[index] == 0 ? 0 : max);
     }
@@ -167,7 +167,7 @@ final class ArcOutputs {
     static int[] biggestPainted(int[] row) {
         int[] output = row.clone();
         ArcBlock.of(row).stream()
-                .max(Comparator.comparing(ArcBlock::length))
+                .max(Comparator.comparingInt(ArcBlock::length))
                 .orElseThrow()
                 .paint(output, 1);
         return output;
@@ -177,7 +177,7 @@ final class ArcOutputs {
         int[] output = new int[row.length];
         int from = 0;
         for (ArcBlock block : ArcBlock.of(row).stream()
-                .sorted(Comparator.comparing(ArcBlock::length))
+                .sorted(Comparator.comparingInt(ArcBlock::length))
                 .toList()) {
             new ArcBlock(from, from + block.length()).paint(output, row[block.from()]);
             from += block.length() + 1;
@@ -189,7 +189,7 @@ final class ArcOutputs {
     static int[] coloredBySize(int[] row) {
         int[] output = row.clone();
         List<ArcBlock> sorted = ArcBlock.of(row).stream()
-                .sorted(Comparator.comparing(ArcBlock::length))
+                .sorted(Comparator.comparingInt(ArcBlock::length))
                 .toList();
         sorted.get(0).paint(output, 2);
         sorted.get(1).paint(output, 1);

@@ -150,7 +150,7 @@ public enum CalendarQuestion {
             return range;
         }
 
-        /** Returns one candidate per weekday, because reasoning-gym's metadata omits the weekday. */
+        // There is one candidate per weekday, because reasoning-gym's metadata omits the weekday.
         @Override
         Stream<JsonNode> completed(JsonNode metadata) {
             return Arrays.stream(DayOfWeek.values())

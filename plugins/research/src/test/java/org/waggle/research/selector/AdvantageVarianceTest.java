@@ -72,7 +72,7 @@ class AdvantageVarianceTest {
     private static List<Pick> picks(int step, GroupSummary... batch) {
         return new AdvantageVariance(0.25, 0.75)
                 .select(List.of(batch), new StepContext(step, 2, new Seed(3))).stream()
-                        .sorted(Comparator.comparing(Pick::group).thenComparing(pick -> pick.samples()[0]))
+                        .sorted(Comparator.comparing(Pick::group).thenComparingInt(pick -> pick.samples()[0]))
                         .toList();
     }
 
