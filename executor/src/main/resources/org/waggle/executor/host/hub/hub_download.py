@@ -23,6 +23,7 @@ from typing import Any
 _RATE_LIMITED = 98
 _NOT_INSTALLED = 99
 _GIBI = 2**30
+_DAY = 86_400
 # A mistyped folder name must not start a download that fills the disk.
 _MAX_DATASET_BYTES = 5 * _GIBI
 
@@ -164,6 +165,8 @@ def _hub() -> Any:
     """Imports the client, which a package that was installed without its dependencies may lack."""
     import huggingface_hub.constants
 
+    # The client cannot open a connection with a timeout above 24 days, which people set to mean none.
+    huggingface_hub.constants.HF_HUB_ETAG_TIMEOUT = min(huggingface_hub.constants.HF_HUB_ETAG_TIMEOUT, _DAY)
     return huggingface_hub
 
 
