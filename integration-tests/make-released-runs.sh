@@ -71,6 +71,12 @@ interrupt() {
   store "$1"
 }
 
+# A CPU without bfloat16 instructions computes in float32, and so samples other tokens.
+finish_without_instructions() {
+  (ONEDNN_MAX_CPU_ISA=AVX2 waggle train --resume "$made/in-grpo")
+  store_result "$made/in-grpo" finished-without-instructions
+}
+
 # The stored series has seen the first day only. Its result is that of the second.
 series() {
   use_recipe "$commit" series.yaml series.yaml
@@ -90,7 +96,7 @@ for kind in "$@"; do
     in-sft) use_recipe "$commit" recipe.yaml recipe.yaml; interrupt in-sft 4 ;;
     in-grpo) use_recipe "$commit" recipe.yaml recipe.yaml; interrupt in-grpo 14 ;;
     chat) use_recipe "${commit}_chat" recipe.yaml chat.yaml; interrupt in-sft 4 ;;
-    bfloat16) use_recipe "${commit}_bfloat16" recipe.yaml bfloat16.yaml; interrupt in-grpo 14 ;;
+    bfloat16) use_recipe "${commit}_bfloat16" recipe.yaml bfloat16.yaml; interrupt in-grpo 14; finish_without_instructions ;;
     tuned) use_recipe "${commit}_tuned" recipe.yaml tuned.yaml; interrupt among-trials 13 trial-1 ;;
     series) series ;;
     *) die "Invalid run: $kind (must be in-sft, in-grpo, series, chat, bfloat16 or tuned)" ;;

@@ -159,8 +159,18 @@ class ReleasedRunsIT {
                 .containsExactly(floats(copy.resolve("adapter-step-4.safetensors")), within(1e-5f));
     }
 
+    /** Returns the release's result on a CPU like this one, which matters only in bfloat16. */
+    private static Path onThisCpu(Path result) throws IOException {
+        Path other = result.resolveSibling(result.getFileName() + "-without-instructions");
+        return Files.exists(other)
+                        && !Files.readString(Path.of("/proc/cpuinfo")).contains("bf16")
+                ? other
+                : result;
+    }
+
     /** Compares a run with the metrics and weights that the release reached, from the weights in {@code start}. */
-    private static void assertEndsAs(Path released, RunFiles run, Path start) throws IOException {
+    private static void assertEndsAs(Path result, RunFiles run, Path start) throws IOException {
+        Path released = onThisCpu(result);
         float[] expected = floats(released.resolve("model.safetensors"));
         double movement = distance(floats(start), expected);
         assertThat(distance(floats(lastWeights(run)), expected))
