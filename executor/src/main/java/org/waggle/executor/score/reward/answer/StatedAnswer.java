@@ -1,5 +1,7 @@
 package org.waggle.executor.score.reward.answer;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import java.util.Optional;
@@ -56,7 +58,7 @@ public final class StatedAnswer {
     private static Optional<String> upToAnnounced(String text) {
         int from = endOfAnnouncement(text);
         Matcher sentence = SENTENCE.matcher(from < 0 ? "" : text.substring(from));
-        String stated = sentence.find() ? sentence.group(1) : "";
+        String stated = sentence.find() ? requireNonNull(sentence.group(1)) : "";
         return stated.isEmpty() || breaksOff(stated) || WORKED.matcher(stated).find()
                 ? Optional.empty()
                 : Optional.of(text.substring(0, from + sentence.end(1)));

@@ -1,5 +1,7 @@
 package org.waggle.executor.score.reward.answer;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import java.util.List;
@@ -71,7 +73,7 @@ final class WrittenNumbers {
         Matcher power = POWER.matcher(text);
         StringBuilder written = new StringBuilder();
         while (power.find()) {
-            String exponent = power.group(2)
+            String exponent = requireNonNull(power.group(2))
                     .chars()
                     .mapToObj(digit -> String.valueOf(SUPERSCRIPTS.indexOf(digit)))
                     .collect(Collectors.joining());
@@ -85,7 +87,7 @@ final class WrittenNumbers {
         StringBuilder written = new StringBuilder();
         while (price.find()) {
             String dollars = price.group(1) == null ? price.group(2) : price.group(1);
-            String cents = (price.group(3).length() == 1 ? "0" : "") + price.group(3);
+            String cents = (price.end(3) - price.start(3) == 1 ? "0" : "") + price.group(3);
             price.appendReplacement(written, Matcher.quoteReplacement("$" + dollars + "." + cents));
         }
         return price.appendTail(written).toString();
@@ -95,7 +97,7 @@ final class WrittenNumbers {
         Matcher number = GROUPED.matcher(text);
         StringBuilder written = new StringBuilder();
         while (number.find()) {
-            String digits = number.group(2);
+            String digits = requireNonNull(number.group(2));
             boolean isIndian = digits.startsWith("₹") || digits.startsWith("R");
             String plain = isIndian
                     ? digits.replaceAll("[^0-9]", "")

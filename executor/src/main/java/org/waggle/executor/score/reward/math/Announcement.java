@@ -1,5 +1,7 @@
 package org.waggle.executor.score.reward.math;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import java.util.List;
@@ -45,7 +47,7 @@ final class Announcement {
     /** Returns the line that starts at an index, without surrounding punctuation or Markdown emphasis. */
     private static String line(String text, int from) {
         Matcher line = LINE.matcher(text.substring(from, Math.min(text.length(), from + 2 * LONGEST)));
-        return line.find() ? line.group(1) : "";
+        return line.find() ? requireNonNull(line.group(1)) : "";
     }
 
     /**

@@ -1,5 +1,7 @@
 package org.waggle.executor.score.reward.math;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import java.util.ArrayList;
@@ -38,7 +40,7 @@ final class AnswerFinder {
         Optional<MathExpression> last = Optional.empty();
         Matcher line = MARKED.matcher(text);
         while (line.find()) {
-            String marked = line.group(1);
+            String marked = requireNonNull(line.group(1));
             if (!Prose.isIn(marked)) {
                 last = bare(marked).or(() -> inProse(marked));
             }

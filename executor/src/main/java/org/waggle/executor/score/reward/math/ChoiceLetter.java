@@ -1,5 +1,7 @@
 package org.waggle.executor.score.reward.math;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import java.util.Optional;
@@ -51,7 +53,7 @@ final class ChoiceLetter {
         int from = 0;
         Matcher box = StatedAnswer.BOX.matcher(text);
         while (box.find()) {
-            Optional<String> letter = leading(plain(box.group(1)));
+            Optional<String> letter = leading(plain(requireNonNull(box.group(1))));
             if (letter.isPresent()) {
                 narrowed.append(text, from, box.start(1)).append(letter.get());
                 from = box.end(1);
@@ -82,14 +84,18 @@ final class ChoiceLetter {
 
     private static Optional<String> leading(String text) {
         Matcher start = LEADING.matcher(text);
-        return start.matches() && ENDING.matcher(start.group(2)).lookingAt() && isAlone(start.group(2))
-                ? Optional.of(start.group(1))
+        return start.matches()
+                        && ENDING.matcher(requireNonNull(start.group(2))).lookingAt()
+                        && isAlone(requireNonNull(start.group(2)))
+                ? Optional.of(requireNonNull(start.group(1)))
                 : Optional.empty();
     }
 
     private static Optional<String> labelled(String text) {
         Matcher line = LABELLED.matcher(text);
-        return line.find() && !DENYING.matcher(line.group()).find() ? Optional.of(line.group(1)) : Optional.empty();
+        return line.find() && !DENYING.matcher(line.group()).find()
+                ? Optional.of(requireNonNull(line.group(1)))
+                : Optional.empty();
     }
 
     private static boolean isAlone(String rest) {

@@ -1,5 +1,7 @@
 package org.waggle.executor.score.reward.math;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import java.util.List;
@@ -81,7 +83,7 @@ final class Latex {
         if (!lines.matches()) {
             return text;
         }
-        String all = lines.group(1);
+        String all = requireNonNull(lines.group(1));
         int end = all.lastIndexOf("\\\\");
         return FIRST_SIGN
                 .matcher((end < 0 ? all : all.substring(end + 2)).replace("&", ""))

@@ -1,5 +1,7 @@
 package org.waggle.executor.score.reward.math;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import java.util.ArrayList;
@@ -102,7 +104,8 @@ final class Parts {
         if (!joint.matches()) {
             return isBeside(first, second);
         }
-        boolean isCommaAlone = ",;".contains(joint.group(1)) && joint.group(2).isBlank();
+        boolean isCommaAlone =
+                ",;".contains(joint.group(1)) && requireNonNull(joint.group(2)).isBlank();
         return !isCommaAlone
                 || (isLatex(first) && isLatex(second))
                 || END_OF_ITEM.matcher(textAfter(second)).find();
@@ -140,7 +143,9 @@ final class Parts {
 
     private MathExpression named(Candidate part, MathExpression value) {
         Matcher name = NAME.matcher(before(part));
-        return name.find() ? new Relation(List.of(new Symbol(name.group(1)), value), List.of("=")) : value;
+        return name.find()
+                ? new Relation(List.of(new Symbol(requireNonNull(name.group(1))), value), List.of("="))
+                : value;
     }
 
     private static Stream<MathExpression> flat(MathExpression expression) {

@@ -1,5 +1,7 @@
 package org.waggle.executor.score.reward.math;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import java.util.ArrayList;
@@ -69,7 +71,7 @@ final class PlainFormulas {
         List<Candidate> found = new ArrayList<>();
         Matcher formula = FORMULA.matcher(text);
         for (int from = 0; formula.find(from); from = formula.end(1)) {
-            String written = formula.group(1);
+            String written = requireNonNull(formula.group(1));
             String after = text.substring(formula.end(1), Math.min(text.length(), formula.end(1) + LONGEST_END));
             boolean isWhole = WHOLE.matcher(written).find()
                     || (IMPLICIT.matches(written)
@@ -80,7 +82,7 @@ final class PlainFormulas {
         }
         Matcher set = SET.matcher(text);
         while (set.find()) {
-            String written = set.group(1);
+            String written = requireNonNull(set.group(1));
             found.add(new Candidate(set.start(1), set.end(1), () -> Optional.of(read(written))));
         }
         Matcher range = RANGE.matcher(text);

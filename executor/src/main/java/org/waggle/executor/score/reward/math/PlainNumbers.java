@@ -1,5 +1,7 @@
 package org.waggle.executor.score.reward.math;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import java.util.ArrayList;
@@ -63,7 +65,7 @@ final class PlainNumbers {
         Matcher calculation = CALCULATION.matcher(text);
         int from = 0;
         while (calculation.find(from)) {
-            String found = calculation.group(1);
+            String found = requireNonNull(calculation.group(1));
             int end = calculation.end(1);
             from = end;
             candidates.add(new Candidate(

@@ -1,5 +1,7 @@
 package org.waggle.executor.score.reward.math;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import java.util.ArrayList;
@@ -59,10 +61,10 @@ final class Remarks {
         if (!checked.matches()) {
             return expression;
         }
-        String result = checked.group(1);
+        String result = requireNonNull(checked.group(1));
         boolean isSame = MathParser.parse(result)
-                .flatMap(value ->
-                        MathParser.parse(checked.group(2)).filter(calculated -> Equivalence.agree(value, calculated)))
+                .flatMap(value -> MathParser.parse(requireNonNull(checked.group(2)))
+                        .filter(calculated -> Equivalence.agree(value, calculated)))
                 .isPresent();
         return isSame ? result : expression;
     }
@@ -82,7 +84,7 @@ final class Remarks {
             }
             boolean isBehindResult =
                     result >= 0 && open - result <= LONGEST && RESULT.matches(text.substring(result, open));
-            if (isBehindResult && !POINT.matches(parenthesis.group(1))) {
+            if (isBehindResult && !POINT.matches(requireNonNull(parenthesis.group(1)))) {
                 remarks.add(new int[] {open, parenthesis.end()});
             }
         }

@@ -1,5 +1,7 @@
 package org.waggle.executor.score.reward.math;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import java.math.BigDecimal;
@@ -26,7 +28,9 @@ final class Units {
         if (!unit.find()) {
             return value;
         }
-        return Call.of(unit.group(1) != null ? CENTS : unit.group(2).equalsIgnoreCase("a") ? "am" : "pm", value);
+        return Call.of(
+                unit.group(1) != null ? CENTS : requireNonNull(unit.group(2)).equalsIgnoreCase("a") ? "am" : "pm",
+                value);
     }
 
     /** Returns whether either value has a unit. */
