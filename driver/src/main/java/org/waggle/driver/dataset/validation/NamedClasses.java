@@ -2,6 +2,7 @@ package org.waggle.driver.dataset.validation;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.primitives.Longs;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -41,15 +42,16 @@ public record NamedClasses(RowDecoder decoder, Map<String, List<String>> names) 
     public JsonNode decode(Row row) throws BadRow {
         JsonNode values = decoder.decode(row);
         for (Map.Entry<String, List<String>> column : names.entrySet()) {
-            JsonNode index = values.path(column.getKey());
+            // Typed columns are decoded from the text that Spark casts them to.
+            Long index = Longs.tryParse(values.path(column.getKey()).asText());
             List<String> classes = column.getValue();
-            if (index.isIntegralNumber()) {
-                if (index.asLong() < 0 || index.asLong() >= classes.size()) {
+            if (index != null) {
+                if (index < 0 || index >= classes.size()) {
                     throw new BadRow(
                             "column '%s' is %s (must be a class from 0 to %d)",
                             column.getKey(), index, classes.size() - 1);
                 }
-                ((ObjectNode) values).put(column.getKey(), classes.get(index.asInt()));
+                ((ObjectNode) values).put(column.getKey(), classes.get(index.intValue()));
             }
         }
         return values;
