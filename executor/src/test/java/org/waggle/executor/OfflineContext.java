@@ -11,6 +11,7 @@ import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.resolve.ResolutionContext;
+import org.waggle.executor.prompt.task.RowTask;
 
 /** Resolves recipes without GPUs, the Hub or earlier runs. */
 public interface OfflineContext extends ResolutionContext {
@@ -47,6 +48,11 @@ public interface OfflineContext extends ResolutionContext {
     @Override
     default OptionalLong rows(String path, String format) {
         return OptionalLong.empty();
+    }
+
+    @Override
+    default boolean areDocuments(Map<String, String> roles) {
+        return RowTask.isPlainText(roles);
     }
 
     @Override

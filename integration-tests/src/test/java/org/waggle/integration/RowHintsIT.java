@@ -116,13 +116,22 @@ class RowHintsIT {
     }
 
     @Test
-    void aBaseModelGetsAHintUntilItsEosTokenIsSet() throws IOException {
+    void documentsAndTrlsRulesKeepTheEosTokenOfABaseModel() throws IOException {
+        data.endAt("<|endoftext|>");
+        assertThat(shown(file("a.jsonl", "{'text':'No'}"), "sft")).contains("<|endoftext|>]]");
+        assertThat(shown(file("b.jsonl", CHAT), "sft", "task.preprocessing=trl"))
+                .contains("hint: no stop token is among the trained", "--eos-token '<|im_end|>'");
+    }
+
+    @Test
+    void aBaseModelStopsAtTheEndOfItsTurnUnlessAnotherTokenIsSet() throws IOException {
         data.endAt("<|endoftext|>");
         String task = file("a.jsonl", CHAT);
-        assertThat(shown(task, "sft")).contains("hint: no stop token is among the trained", "--eos-token '<|im_end|>'");
-        assertThat(shown(task, GRPO)).contains("hint: the chat template ends turns with <|im_end|>");
+        assertThat(shown(task, GRPO, flag("eos-token", "<|endoftext|>")))
+                .contains("hint: the chat template ends turns with <|im_end|>");
 
-        assertThat(shown(task, "sft", flag("eos-token", "<|im_end|>"))).doesNotContain("hint");
+        assertThat(shown(task, GRPO)).doesNotContain("hint");
+        assertThat(shown(task, "sft")).doesNotContain("hint");
         Tokenizer saved = Tokenizer.of(data.opened().get(0).spec().files());
         assertThat(saved.decodeVerbatim(new int[] {saved.endOfSequence()})).isEqualTo("<|im_end|>");
         assertThat(saved.ends()).contains(saved.encode("<|endoftext|><|im_end|>"));
@@ -137,9 +146,10 @@ class RowHintsIT {
     }
 
     @Test
-    void controlTokensAreCountedInAllRows() throws IOException {
+    void controlTokensAreCountedInAllRowsThatFollowTrl() throws IOException {
         String task = file("a.jsonl", CHAT, CHAT.replace("No", "No<|im_end|>"), CHAT.replace("Hi", RENDERED));
-        assertThat(shown(task, "sft"))
+        assertThat(shown(task, "sft")).doesNotContain("hint");
+        assertThat(shown(task, "sft", "task.preprocessing=trl"))
                 .containsPattern(
                         "hint: control tokens inside message text, such as <\\|im_end\\|>.*; 2 rows, first .* line 2");
     }

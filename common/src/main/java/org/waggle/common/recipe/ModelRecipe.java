@@ -139,8 +139,8 @@ public sealed interface ModelRecipe extends Serializable {
             boolean truncate,
 
             @Default("''")
-            @Doc("EOS token in place of the tokenizer's, such as <|im_end|> for a base model with a ChatML template."
-                    + " Generation stops at it. Saved with the model.")
+            @Doc("EOS token in place of the tokenizer's. By default, the token that ends a chat turn, if the model does"
+                    + " not stop at it. Saved with the model.")
             String eosToken,
 
             @Default("auto")

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.resolve.RecipeReader;
@@ -26,7 +27,8 @@ public record ShippedRecipe(Path file) implements OfflineContext {
             4096,
             selection -> selection.equals("query-value")
                     ? List.of("q_proj", "v_proj")
-                    : List.of("q_proj", "k_proj", "v_proj", "o_proj", "gate_proj", "up_proj", "down_proj"));
+                    : List.of("q_proj", "k_proj", "v_proj", "o_proj", "gate_proj", "up_proj", "down_proj"),
+            Optional::empty);
 
     public static final Path FOLDER = Path.of("..", "recipes");
     public static final ComponentRegistry REGISTRY = shippedComponents();

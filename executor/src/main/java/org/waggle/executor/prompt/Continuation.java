@@ -2,6 +2,7 @@ package org.waggle.executor.prompt;
 
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.waggle.common.failure.RunException;
 import org.waggle.executor.text.tokenizer.Tokenizer;
 
@@ -15,15 +16,33 @@ final class Continuation {
 
     private Continuation() {}
 
-    /** Returns the token ids of {@code text[begin, end)}. No token spans {@code begin}, as in generation. */
+    /** Returns the token ids of a whole text, which may have {@link Escapes}. */
+    static int[] encode(Tokenizer tokenizer, String text) {
+        return encode(tokenizer, text, 0, text.length());
+    }
+
+    /**
+     * Returns the token ids of {@code text[begin, end)}. No token spans {@code begin}, as in generation, or the mark of
+     * {@link Escapes}.
+     */
     static int[] encode(Tokenizer tokenizer, String text, int begin, int end) {
+        IntStream.Builder tokens = IntStream.builder();
+        int from = begin;
+        for (String piece : text.substring(begin, end).split(Escapes.MARK, -1)) {
+            IntStream.of(piece(tokenizer, text, from, from + piece.length())).forEach(tokens);
+            from += piece.length() + Escapes.MARK.length();
+        }
+        return tokens.build().toArray();
+    }
+
+    private static int[] piece(Tokenizer tokenizer, String text, int begin, int end) {
         String piece = text.substring(begin, end);
         if (begin == 0) {
             return tokenizer.encode(piece);
         }
         int from = Math.max(0, begin - CONTEXT);
         String context = text.substring(Character.isLowSurrogate(text.charAt(from)) ? from + 1 : from, begin);
-        return after(tokenizer, context, piece)
+        return after(tokenizer, Escapes.removed(context), piece)
                 .or(() -> after(tokenizer, "\n", piece))
                 .orElseGet(() -> tokenizer.encode(piece));
     }

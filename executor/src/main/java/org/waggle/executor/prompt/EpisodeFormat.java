@@ -20,7 +20,6 @@ import org.waggle.common.data.ToolCall;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.RunException;
 import org.waggle.executor.prompt.image.ProblemImages;
-import org.waggle.executor.text.tokenizer.ControlTokens;
 import org.waggle.executor.text.tokenizer.Tokenizer;
 import org.waggle.executor.text.toolcall.CallBlock;
 import org.waggle.executor.text.toolcall.TurnParser;
@@ -117,29 +116,27 @@ public final class EpisodeFormat {
      */
     public int[] prompt() {
         ObjectNode chat = opening.deepCopy();
-        char mark = Turns.unused(chat.toString());
         for (JsonNode message : chat.path(Chats.MESSAGES)) {
             if (!message.path(Chats.ROLE).asText().equals("assistant")) {
-                mark(message, Chats.CONTENT, mark);
-                message.path(Chats.CONTENT).forEach(part -> mark(part, "text", mark));
+                Escapes.inMessage(
+                        message,
+                        text -> Escapes.of(text, tokenizer.controlTokens().special()));
             }
         }
         String text = Prefill.rendered(chat, prompts::render);
         if (Prefill.isIn(opening)) {
             JsonNode messages = opening.path(Chats.MESSAGES);
-            prefill = messages.path(messages.size() - 1).path(Chats.CONTENT).asText("");
+            prefill = Escapes.removed(
+                    messages.path(messages.size() - 1).path(Chats.CONTENT).asText(""));
         } else {
             opened = Reasoning.openedBy(text);
         }
         PromptImages images = prompts.images(asked);
-        return images.inPrompt(encode(images.expanded(images.counted(text)), 0, mark));
+        return images.inPrompt(Continuation.encode(tokenizer, images.expanded(images.counted(text))));
     }
 
-    private void mark(JsonNode object, String key, char mark) {
-        if (object.path(key).isTextual()) {
-            List<String> special = tokenizer.controlTokens().special();
-            ((ObjectNode) object).put(key, ControlTokens.marked(object.get(key).textValue(), special, mark));
-        }
+    private String escaped(String observed) {
+        return Escapes.of(observed, tokenizer.controlTokens().all());
     }
 
     /**
@@ -151,7 +148,6 @@ public final class EpisodeFormat {
      */
     public int[] bridge(List<Observation> observations, boolean hasEnded) {
         String known = opening.toString() + history + observations;
-        char mark = Turns.unused(known);
         // A template may end a turn with calls differently, or accept results only after one.
         boolean isCall = opening.has(PARSES_CALLS)
                 && prompts.dialect(opening).source() == ToolDialect.Source.TEMPLATE
@@ -163,24 +159,21 @@ public final class EpisodeFormat {
                 .putArray(Chats.MESSAGES)
                 .addAll(history)
                 .add(placeholder(turn, isCall))
-                .addAll(messages(
-                        observations,
-                        text -> ControlTokens.marked(
-                                text, tokenizer.controlTokens().all(), mark)));
+                .addAll(messages(observations, this::escaped));
         String text = prompts.render(chat);
         history.add(placeholder("x", isCall)).addAll(messages(observations, UnaryOperator.identity()));
         opened = Reasoning.openedBy(text);
         prefill = "";
         int end = endOfPlaceholder(text, turn, isCall);
-        int[] tokens = encode(text.substring(0, end) + named(text.substring(end), turn, observations, mark), end, mark);
+        String whole = text.substring(0, end) + named(text.substring(end), turn, observations);
+        int[] tokens = Continuation.encode(tokenizer, whole, end, whole.length());
         return hasEnded ? afterEndOfTurn(tokens) : tokens;
     }
 
     /** Gives results their tool's name where the template, as gpt-oss's does, has taken that of the placeholder. */
-    private String named(String results, String word, List<Observation> observations, char mark) {
+    private String named(String results, String word, List<Observation> observations) {
         String name = observations.stream().map(Observation::name).findFirst().orElse("");
-        return results.replace(
-                word, ControlTokens.marked(name, tokenizer.controlTokens().all(), mark));
+        return results.replace(word, escaped(name));
     }
 
     private static String unusedWord(String text) {
@@ -240,28 +233,12 @@ public final class EpisodeFormat {
                 : tokens;
     }
 
-    /** Tokenizes a text from index {@code from}, dropping each {@code mark} character. No token spans a mark. */
-    private int[] encode(String marked, int from, char mark) {
-        String[] pieces = marked.substring(from).split(String.valueOf(mark), -1);
-        String text = marked.substring(0, from) + String.join("", pieces);
-        IntStream.Builder tokens = IntStream.builder();
-        int begin = from;
-        for (String piece : pieces) {
-            IntStream.of(Continuation.encode(tokenizer, text, begin, begin + piece.length()))
-                    .forEach(tokens);
-            begin += piece.length();
-        }
-        return tokens.build().toArray();
-    }
-
     /** Returns the observation, cut to a number of tokens and marked as truncated if it is longer. */
     public Observation truncated(Observation observation, int maxTokens) {
         String content = observation.content();
         int end = (int) Math.min(content.length(), (long) TOKEN_CHARACTERS * maxTokens);
         String head = head(content, end);
-        char mark = Turns.unused(head);
-        int[] tokens =
-                encode(ControlTokens.marked(head, tokenizer.controlTokens().all(), mark), 0, mark);
+        int[] tokens = Continuation.encode(tokenizer, escaped(head));
         if (tokens.length <= maxTokens && end == content.length()) {
             return observation;
         }

@@ -87,7 +87,12 @@ public record PromptInspection(Prompts prompts) {
 
     /** Returns the token with which the template ends the assistant's turn, if that token does not stop generation. */
     public Optional<String> endOfTurnWithoutStop(Problem problem) {
-        if (!usesTemplate(problem) && !isRendered(problem)) {
+        return usesTemplate(problem) || isRendered(problem) ? endOfTurnWithoutStop() : Optional.empty();
+    }
+
+    /** As {@link #endOfTurnWithoutStop(Problem)} for any conversation; empty if the model has no chat template. */
+    public Optional<String> endOfTurnWithoutStop() {
+        if (!prompts.hasTemplate()) {
             return Optional.empty();
         }
         Tokenizer tokenizer = prompts.tokenizer();

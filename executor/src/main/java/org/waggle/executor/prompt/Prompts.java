@@ -133,6 +133,10 @@ public final class Prompts {
         return tokenizer;
     }
 
+    boolean hasTemplate() {
+        return template.isPresent();
+    }
+
     /** Returns the model's chat template, or throws if it has none. */
     public ChatTemplate template() {
         return template.orElseThrow(() -> RunException.input(
@@ -146,8 +150,8 @@ public final class Prompts {
             return reply(problem, "").get(0).tokens();
         }
         PromptImages images = images(problem);
-        String text = images.expanded(images.counted(text(problem)));
-        int[] ids = images.inPrompt(isChat(problem) ? tokenizer.encode(text) : standalone(text));
+        String text = images.expanded(images.counted(escapedText(problem)));
+        int[] ids = images.inPrompt(isChat(problem) ? Continuation.encode(tokenizer, text) : standalone(text));
         return LengthLimit.of(problem).map(limit -> limit.cutPrompt(ids)).orElse(ids);
     }
 
@@ -164,6 +168,10 @@ public final class Prompts {
 
     /** Returns a problem's formatted prompt as text, with one placeholder for each image. */
     public String text(Problem problem) {
+        return Escapes.removed(escapedText(problem));
+    }
+
+    private String escapedText(Problem problem) {
         return isChat(problem) ? Prefill.rendered(chat(problem), this::render) : problem.prompt();
     }
 
@@ -217,7 +225,7 @@ public final class Prompts {
             return images.in(ended(standalone(images.expanded(problem.prompt() + text))));
         }
         ObjectNode chat = chat(problem, ChatJson.completion(problem, text)).put(GENERATION, false);
-        return images.in(tokenizer.encode(images.expanded(render(chat))));
+        return images.in(Continuation.encode(tokenizer, images.expanded(render(chat))));
     }
 
     private List<Passage> trained(Problem problem, ObjectNode chat, IntPredicate messages) {
@@ -359,15 +367,22 @@ public final class Prompts {
         return chat(problem, JsonNodeFactory.instance.arrayNode());
     }
 
+    /**
+     * Returns the template input. Its messages have {@link Escapes}, so {@link Continuation} must tokenize its text.
+     */
     ObjectNode chat(Problem problem, ArrayNode completion) {
         ObjectNode chat =
                 problem.chat().isEmpty() ? ChatJson.userChat(problem.prompt()) : ChatJson.parsed(problem.chat());
         PromptImages.placed(withSettings(chat), processor, problem)
                 .withArray(Chats.MESSAGES)
                 .addAll(completion);
-        return usesTranscript()
-                ? chat
-                : OpenAiToolCalls.normalize(HarmonyChat.withAnalysis(chat, tokenizer), this::render);
+        if (usesTranscript()) {
+            return chat;
+        }
+        ObjectNode normal = OpenAiToolCalls.normalize(HarmonyChat.withAnalysis(chat, tokenizer), this::render);
+        return problem.extra().containsKey(ReservedExtra.UNESCAPED)
+                ? normal
+                : new TurnTokens(tokenizer, template(normal).markers()).escape(normal);
     }
 
     /** Adds the recipe's system message and template variables to a chat that lacks them, in place. */

@@ -17,9 +17,15 @@ import org.waggle.common.episode.Chats;
  * @param hasBareSystem whether a system message comes first without a marker, as in DeepSeek's templates
  * @param afterUser what separates a user message from the reply
  * @param afterReply what follows the last reply
+ * @param frame all that it writes around the messages of a conversation that has each role
  */
 record TurnMarkers(
-        String bos, List<String> openings, boolean hasBareSystem, List<String> afterUser, String afterReply) {
+        String bos,
+        List<String> openings,
+        boolean hasBareSystem,
+        List<String> afterUser,
+        String afterReply,
+        String frame) {
     private static final Pattern TAG = Pattern.compile("<[^<>\\s]+>|\\[/?[A-Z_]+]");
     private static final String PROBE = "\uE000";
 
@@ -38,7 +44,11 @@ record TurnMarkers(
                 openings,
                 withoutBos(withSystem, bos).startsWith(PROBE),
                 markers(tail(rendered(template, "user"))).toList(),
-                tail(rendered(template, "user", "assistant")));
+                tail(rendered(template, "user", "assistant")),
+                withSystem
+                        + rendered(template, "user", "assistant", "user")
+                        + rendered(template, "user", "assistant")
+                        + rendered(template, "user", "assistant", "tool"));
     }
 
     /** Whether a text is a conversation that this template has already rendered. */

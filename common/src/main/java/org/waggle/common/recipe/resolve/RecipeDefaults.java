@@ -55,6 +55,7 @@ record RecipeDefaults(RecipeSchema schema, RecordReader records, ResolutionConte
         AutoValues choices = new AutoValues(recipe, schema, records, context);
         new CompletionLengths(choices, settings.of(Setting.MAX_TOKENS).map(SetOption::value)).adjust();
         new ImpliedDefaults(choices, settings).apply();
+        new StopTokens(choices).adjust();
         if (nodes != null) {
             recipe.values().put(NODES, nodes);
         }

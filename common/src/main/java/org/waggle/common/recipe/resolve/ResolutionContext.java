@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.waggle.common.data.Choice;
 import org.waggle.common.data.Precision;
 import org.waggle.common.recipe.EngineRecipe;
@@ -40,6 +41,7 @@ public interface ResolutionContext {
      * @param defaultTokens cap on the default of {@code max-tokens}: half the context length, or a diffusion model's
      *     default number of steps; {@link Integer#MAX_VALUE} for an encoder
      * @param loraTargets gives the module names for a selection such as {@code all-linear}
+     * @param missingStop gives the token with which its chat template ends a turn, if generation does not stop at it
      */
     record Checkpoint(
             long parameters,
@@ -48,7 +50,8 @@ public interface ResolutionContext {
             boolean isDecoder,
             boolean isAdapter,
             int defaultTokens,
-            Function<String, List<String>> loraTargets) {}
+            Function<String, List<String>> loraTargets,
+            Supplier<Optional<String>> missingStop) {}
 
     /** Returns the cluster that the run will use. */
     Cluster cluster();
@@ -85,6 +88,9 @@ public interface ResolutionContext {
 
     /** Infers the role-to-column mapping of a dataset's files. */
     Map<String, String> columns(String path, String format);
+
+    /** Whether rows with these columns, by role, are documents without a prompt and a completion. */
+    boolean areDocuments(Map<String, String> roles);
 
     /** Whether the path is a folder with a validation or test split beside its training files. */
     boolean hasHeldOutSplit(String path, String format);

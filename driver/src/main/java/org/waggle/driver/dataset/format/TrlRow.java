@@ -146,6 +146,7 @@ public record TrlRow(JsonNode prompt, SortedMap<String, JsonNode> completions, O
             extra.put(ReservedExtra.TRAINED, ReservedExtra.VERBATIM);
             return new Problem(id, prompt.asText(), answer, extra);
         }
+        extra.put(ReservedExtra.UNESCAPED, "true");
         Chat chat = new Chat(variables.deepCopy().set(RowTask.MESSAGES, prompt).toString());
         JsonNode asked = prompt.path(Math.max(0, user));
         String text = ImageMessages.hasImage(asked)

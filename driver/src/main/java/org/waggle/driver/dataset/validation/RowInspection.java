@@ -44,12 +44,17 @@ record RowInspection(RowTask settings, RequiredColumns required, ModelSpec model
                 ? new Problem(read.id(), read.prompt(), ImageMessages.conversation(read), read.answer(), read.extra())
                 : read;
         Map<RowHint, String> found = new EnumMap<>(RowHint.class);
-        prompts.controlToken(problem, Stream.concat(Stream.of(system()), trainedTexts(problem)))
+        Optional<String> control =
+                prompts.controlToken(problem, Stream.concat(Stream.of(system()), trainedTexts(problem)));
+        control.filter(any -> problem.extra().containsKey(ReservedExtra.UNESCAPED))
                 .ifPresent(token -> found.put(RowHint.CONTROL_TOKEN, token));
         prompts.repeatedEos(problem, trainedTexts(problem)).ifPresent(token -> found.put(RowHint.REPEATED_EOS, token));
         if (prompts.isRendered(problem)) {
             unusedSetting().ifPresent(setting -> found.put(RowHint.SETTINGS_UNUSED, setting));
         } else if (prompts.usesTemplate(problem)) {
+            RenderedChat.marker(problem.prompt())
+                    .filter(any -> control.isEmpty())
+                    .ifPresent(marker -> found.put(RowHint.OTHER_TEMPLATE, marker));
             inspectPrompt(problem, found);
             inspectArguments(problem, found);
             flaw(problem).ifPresent(flaw -> found.put(RowHint.TRAINED_ANYWAY, flaw));
@@ -84,10 +89,6 @@ record RowInspection(RowTask settings, RequiredColumns required, ModelSpec model
     }
 
     private void inspectPrompt(Problem problem, Map<RowHint, String> found) {
-        Optional<String> marker = RenderedChat.marker(problem.prompt());
-        if (marker.isPresent() && !found.containsKey(RowHint.CONTROL_TOKEN)) {
-            found.put(RowHint.OTHER_TEMPLATE, marker.get());
-        }
         if (isTrlPrompt(settings, RowTask.MESSAGES)
                 && required.consumers().train().sampledTokens() > 0
                 && !required.reply()

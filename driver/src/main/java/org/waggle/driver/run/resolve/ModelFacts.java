@@ -4,13 +4,16 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.waggle.common.recipe.AdapterRecipe;
+import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.resolve.ResolutionContext.Checkpoint;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
 import org.waggle.executor.model.ModelSource;
 import org.waggle.executor.model.lora.LoraSelection;
 import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.prompt.ChatTemplate;
+import org.waggle.executor.prompt.PromptInspection;
 import org.waggle.executor.prompt.image.ImageProcessor;
 
 /** What resolving a recipe finds out about its models. Each is read once, for all keys. */
@@ -44,7 +47,9 @@ public final class ModelFacts {
                     model.modality().select(text -> !text.isEncoder(), media -> false),
                     model.adapter() instanceof AdapterRecipe.Lora,
                     model.modality().samplingDefaults().maxTokens(),
-                    selection -> new LoraSelection(model.shape(), selection).targets(warn));
+                    selection -> new LoraSelection(model.shape(), selection).targets(warn),
+                    () -> new PromptInspection(TokenizerCache.prompts(model.files(), new PromptRecipe.Plain()))
+                            .endOfTurnWithoutStop());
         });
     }
 

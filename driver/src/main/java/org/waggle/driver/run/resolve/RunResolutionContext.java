@@ -245,6 +245,11 @@ public final class RunResolutionContext implements ResolutionContext {
     }
 
     @Override
+    public boolean areDocuments(Map<String, String> roles) {
+        return RowTask.isPlainText(roles);
+    }
+
+    @Override
     public boolean hasHeldOutSplit(String path, String format) {
         return unlessUnreadable(() -> dataFormat(format)
                 .filter(known -> new DataFiles(storage, known).hasHeldOutSplit(path))

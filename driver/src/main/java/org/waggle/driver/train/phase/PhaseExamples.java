@@ -172,20 +172,6 @@ public record PhaseExamples(
                 .toList();
     }
 
-    /**
-     * Returns a hint if a message contains a control token. Skips datasets, whose rows were all checked when they were
-     * read.
-     */
-    Optional<String> controlToken(PromptInspection inspection, List<Problem> probed) {
-        return probed.stream()
-                .filter(problem -> !(DerivedTask.source(task.component()) instanceof SnapshotTask))
-                .flatMap(problem -> inspection.controlToken(problem, Stream.empty()).stream())
-                .findFirst()
-                .map(
-                        "control tokens inside message text, such as %s, are read as the structure of the conversation"
-                                ::formatted);
-    }
-
     Optional<String> missingStop(PromptInspection inspection, List<Problem> probed) {
         Optional<String> remedy = inspection
                 .endOfTurnWithoutStop(probed.get(0))

@@ -72,9 +72,7 @@ record TextRunRules(TextShape shape) implements RunRules {
     @Override
     public List<Warning> hints(PhaseExamples examples, List<Problem> probed) {
         PromptInspection inspection = new PromptInspection(TokenizerCache.prompts(examples.model()));
-        return Stream.concat(
-                        examples.controlToken(inspection, probed).map(WarningKind.CONTROL_TOKENS::of).stream(),
-                        examples.missingStop(inspection, probed).map(WarningKind.MISSING_STOP_TOKEN::of).stream())
+        return examples.missingStop(inspection, probed).map(WarningKind.MISSING_STOP_TOKEN::of).stream()
                 .toList();
     }
 

@@ -26,17 +26,4 @@ public record ControlTokens(List<String> special, List<String> all) {
         }
         return tokens;
     }
-
-    /**
-     * Inserts {@code mark} after the first character of each occurrence of the tokens. Tokenization is split at the
-     * marks, so these tokens are encoded as ordinary text.
-     */
-    public static String marked(String text, List<String> tokens, char mark) {
-        String marked = text;
-        for (String token : tokens) {
-            int second = token.offsetByCodePoints(0, 1);
-            marked = marked.replace(token, token.substring(0, second) + mark + token.substring(second));
-        }
-        return marked;
-    }
 }

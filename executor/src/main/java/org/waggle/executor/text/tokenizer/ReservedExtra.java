@@ -40,6 +40,9 @@ public final class ReservedExtra {
     /** Value of {@link #TRAINED}: as {@link #CONTINUATION}, for a row under TRL's preprocessing. */
     public static final String VERBATIM = "verbatim";
 
+    /** Present if control tokens in the row's messages are read as such, as in TRL. */
+    public static final String UNESCAPED = "unescaped-messages";
+
     /** The row's {@link LengthLimit}, if it is truncated. */
     public static final String TRUNCATION = "truncated-to";
 
@@ -68,7 +71,19 @@ public final class ReservedExtra {
 
     /** All reserved keys. */
     public static final Set<String> KEYS = Set.of(
-            REPLY, CHOSEN, REJECTED, TEMPLATE_TAIL, TRAINED, TRUNCATION, TOKENS, STEPS, COLUMNS, ROW, IMAGES, GRID);
+            REPLY,
+            CHOSEN,
+            REJECTED,
+            TEMPLATE_TAIL,
+            TRAINED,
+            UNESCAPED,
+            TRUNCATION,
+            TOKENS,
+            STEPS,
+            COLUMNS,
+            ROW,
+            IMAGES,
+            GRID);
 
     private ReservedExtra() {}
 
