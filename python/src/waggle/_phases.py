@@ -140,7 +140,7 @@ class LabelledPhase(Method):
             bf16: Compute in bfloat16 rather than float32.
             report_to: Experiment trackers: tensorboard, mlflow, wandb or none.
             strict: Make warnings errors.
-            allow_warnings: Names of warnings that do not stop a strict run, separated by commas.
+            allow_warnings: Names of warnings that do not stop the run, separated by commas.
             seed: Random seed.
             last_batch: What happens to the rows at the end of a pass that do not fill a batch.
             separator: Separator between reasoning steps, for completions with one label per step.
@@ -289,7 +289,7 @@ class PairsPhase(Method):
             bf16: Compute in bfloat16 rather than float32.
             report_to: Experiment trackers: tensorboard, mlflow, wandb or none.
             strict: Make warnings errors.
-            allow_warnings: Names of warnings that do not stop a strict run, separated by commas.
+            allow_warnings: Names of warnings that do not stop the run, separated by commas.
             seed: Random seed.
             last_batch: What happens to the rows at the end of a pass that do not fill a batch.
             objective: Loss function. Must be a pairwise loss.
@@ -483,7 +483,7 @@ class RlPhase(Method):
             bf16: Compute in bfloat16 rather than float32.
             report_to: Experiment trackers: tensorboard, mlflow, wandb or none.
             strict: Make warnings errors.
-            allow_warnings: Names of warnings that do not stop a strict run, separated by commas.
+            allow_warnings: Names of warnings that do not stop the run, separated by commas.
             seed: Random seed.
             last_batch: What happens to the rows at the end of a pass that do not fill a batch.
             allocator: Number of completions per prompt (group size), fixed or adaptive.
@@ -653,7 +653,7 @@ class SftPhase(Method):
             bf16: Compute in bfloat16 rather than float32.
             report_to: Experiment trackers: tensorboard, mlflow, wandb or none.
             strict: Make warnings errors.
-            allow_warnings: Names of warnings that do not stop a strict run, separated by commas.
+            allow_warnings: Names of warnings that do not stop the run, separated by commas.
             seed: Random seed.
             last_batch: What happens to the rows at the end of a pass that do not fill a batch.
             objective: Loss function.

@@ -60,5 +60,5 @@ class CommonSettings:
     bf16 = param("bf16", "Compute in bfloat16 rather than float32.")
     report_to = param("report_to", "Experiment trackers: tensorboard, mlflow, wandb or none.")
     strict = param("strict", "Make warnings errors.")
-    allow_warnings = param("allow_warnings", "Names of warnings that do not stop a strict run, separated by commas.")
+    allow_warnings = param("allow_warnings", "Names of warnings that do not stop the run, separated by commas.")
     seed = param("seed", "Random seed.")

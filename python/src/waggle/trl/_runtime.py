@@ -76,12 +76,17 @@ REFUSED_ARGUMENTS = {
     "rollout_func": "pass `tools` or `environment_factory`",
 }
 
+# These stop other runs. TRL trains on despite them, and so does a script that is not strict.
+TRAINED_BY_TRL = ("repeated-prompts", "unknown-lora-targets", "unknown-roles")
+
 
 def translate(plan: Plan) -> None:
     """Sets the seed, activation checkpointing and strict mode, and refuses what needs PyTorch's loop or processes."""
     args = plan.args
     plan.keywords.update(seed=args.seed, gradient_checkpointing=args.activation_checkpointing)
     plan.keywords.update({name: getattr(args, name) for name in ("strict", "allow_warnings") if plan.is_set(name)})
+    if not args.strict:
+        plan.keywords["allow_warnings"] = [*(args.allow_warnings or []), *TRAINED_BY_TRL]
     for name, instead in REFUSED_ARGUMENTS.items():
         if plan.given.get(name) not in (None, (None, None)):
             plan.refuse(name, instead.replace("`", ""))

@@ -25,7 +25,7 @@ def advice(waggle: SharedJvm, tmp_path_factory: pytest.TempPathFactory) -> dict[
         pq.write_table(pa.table({"question": ["1+0=", "2+0="], "answer": ["1", "2"]}), folder / name / "rows.parquet")
     task = f"task={{type: dataset, path: {folder}, format: parquet, held-out: 0}}"
     code, out, err = waggle.execute(["check", str(RECIPE), "--set", task, *SPARK], b"")
-    assert code == 0, out + err
+    assert code == 2, out + err
     found = re.findall(
         r"in the (\w+) format, but is read as plain files.*? add (--packages [^)]*)\)", re.sub(r"\n#? *", " ", out + err)
     )

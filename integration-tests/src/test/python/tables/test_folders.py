@@ -43,11 +43,15 @@ def test_uncommitted_and_rolled_back_rows_are_not_read(lake, tables, kind):
 
 
 @pytest.mark.parametrize("kind", FORMATS)
-def test_without_its_connector_a_table_is_read_as_plain_files_with_a_warning(waggle, tables, kind):
+def test_without_its_connector_a_table_is_read_as_plain_files_only_on_request(waggle, tables, kind):
     data = tables[kind].data
+    command = ["check", str(RECIPE), "--data", str(data), *NOTHING_HELD_OUT, *SPARK]
 
-    code, out, err = waggle.execute(["check", str(RECIPE), "--data", str(data), *NOTHING_HELD_OUT, *SPARK], b"")
+    refused, _, why = waggle.execute(command, b"")
+    code, out, err = waggle.execute([*command, "--allow-warnings", "table-read-as-files"], b"")
 
+    assert refused == 2
+    assert "--packages" in why
     assert code == 0, out + err
     assert f"{len(answers(data / '*.parquet'))} rows: " in out + err
     assert "is read as plain files" in out + err

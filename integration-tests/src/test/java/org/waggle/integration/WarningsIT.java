@@ -110,6 +110,30 @@ class WarningsIT {
     }
 
     @Test
+    void aMisspelledLoraTargetStopsANewRunButNotOneThatHasBegun() {
+        Path model =
+                Path.of("../executor/src/test/resources/golden/models/qwen3").toAbsolutePath();
+        String[] misspelled = {
+            "--set", "models={policy: {path: '%s', adapter: {type: lora, targets: [q_proj, v_prj]}}}".formatted(model)
+        };
+
+        Waggle.Outcome stopped = train(misspelled);
+
+        assertThat(stopped.code()).isEqualTo(2);
+        assertThat(stopped.err())
+                .contains("Cannot start the run", "v_prj", "--allow-warnings unknown-lora-targets")
+                .doesNotContain("\tat ");
+        assertThat(run.resolve("recipe.yaml")).doesNotExist();
+
+        assertThat(train(plus(misspelled, "--allow-warnings", "unknown-lora-targets"))
+                        .code())
+                .isZero();
+        Waggle.Outcome resumed = train(plus(misspelled, "--resume", "auto"));
+
+        assertThat(resumed.code()).as(resumed.err()).isZero();
+    }
+
+    @Test
     void anAllowedWarningIsStillStored() throws IOException {
         writeRowsWithAnUnreadAnecdote();
 

@@ -12,7 +12,7 @@ public record WarningsRecipe(
         @Default("false") @Doc("Make warnings errors, except for those in allow.")
         boolean strict,
 
-        @Default("[]") @Doc("Names of warnings that do not stop a strict run.")
+        @Default("[]") @Doc("Names of warnings that do not stop the run.")
         List<String> allow)
         implements Serializable {
 
@@ -30,6 +30,13 @@ public record WarningsRecipe(
 
     /** Returns whether a warning of this name stops the run. */
     public boolean forbids(String name) {
-        return strict && !allow.contains(name);
+        boolean isRefusal =
+                WarningKind.named(name).filter(WarningKind::isRefusal).isPresent();
+        return (strict || isRefusal) && !allow.contains(name);
+    }
+
+    /** Returns the rule for a run that has finished a step. It keeps its data and settings, so nothing is refused. */
+    public WarningsRecipe onceBegun() {
+        return strict ? this : new WarningsRecipe(false, List.copyOf(WarningKind.names()));
     }
 }

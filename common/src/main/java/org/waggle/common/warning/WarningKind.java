@@ -40,7 +40,7 @@ public enum WarningKind {
     UNBALANCED_LABELS(
             "Desirable and undesirable completions do not weigh about the same in KTO's loss, so the model mostly learns to raise or to lower all of them. Set the weight that the message gives, or add rows of the rarer kind."),
     CONTROL_TOKENS(
-            "The text of a message contains a special token such as `<|im_end|>`, which the model reads as the structure of the conversation. Remove it, or pass an already rendered chat as a text prompt."),
+            "With `task.preprocessing: trl`, a message contains a special token such as `<|im_end|>`, which the model reads as the structure of the conversation. Remove it, or pass an already rendered chat as a text prompt."),
     OTHER_CHAT_TEMPLATE(
             "A prompt looks rendered by another model's chat template, and is rendered again. Pass messages, or set the model's `prompts: plain`."),
     RENDERED_PROMPT_LACKS_PART(
@@ -317,6 +317,22 @@ public enum WarningKind {
             DAMAGED_CHECKPOINT,
             LOST_STATE);
 
+    /** The run would not do what was asked, and only the user knows the correction. */
+    private static final Set<WarningKind> REFUSALS = EnumSet.of(
+            UNKNOWN_ROLES,
+            UNREAD_CONFIGURATIONS,
+            PROMPTS_ALSO_HELD_OUT,
+            REPEATED_PROMPTS,
+            RENDERED_PROMPT_LACKS_PART,
+            TABLE_READ_AS_FILES,
+            TABLE_VERSION_GUESSED,
+            CUSTOM_MODEL_CODE,
+            SPECIAL_TOKENS_NOT_SPLIT,
+            UNKNOWN_LORA_TARGETS,
+            LEFT_PADDING_ATTENDED,
+            TEMPLATE_TOKENS_NOT_ADDED,
+            SAVING_WILL_FAIL);
+
     private final String explanation;
 
     WarningKind(String explanation) {
@@ -347,6 +363,11 @@ public enum WarningKind {
     /** Returns whether the warning is printed after {@code warning:} instead of {@code hint:}. */
     public boolean isFault() {
         return FAULTS.contains(this);
+    }
+
+    /** Returns whether it stops a new run before step 1, unless the recipe allows it. */
+    public boolean isRefusal() {
+        return REFUSALS.contains(this);
     }
 
     /** Returns the stable name, such as {@code unread-columns}. */

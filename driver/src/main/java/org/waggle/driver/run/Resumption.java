@@ -111,7 +111,7 @@ public final class Resumption {
         new CodeCheck(spark, prepared, code)
                 .run(RunData.opened(spark, prepared, folder, console.progressOnly()), next.name())
                 .forEach(console::warn);
-        console.enforce(resumed.warnings());
+        console.enforce(resumed.warnings().onceBegun());
     }
 
     /** A reward in the environment's file runs in its process, where it sees the same variables and instances. */

@@ -18,6 +18,7 @@ import org.waggle.common.checkpoint.StoredRun;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.WarningsRecipe;
 import org.waggle.common.spi.RunEnd;
 import org.waggle.common.storage.JsonLinesLog;
 import org.waggle.common.storage.Storage;
@@ -246,7 +247,7 @@ public final class TrainingRun {
             begunAfter = begunAfter < 0 ? finished : begunAfter;
             new StartupSummary(spark, recipe, folder, storage, console)
                     .print(session, finished, (finishedEarly || finished == part.from()) && finished > begunAfter);
-            enforceAtStart();
+            enforceAtStart(finished == 0 ? recipe.warnings() : recipe.warnings().onceBegun());
             new VersionHistory(storage, folder, console).begin(finished, recipe.totalSteps());
             new CodeHistory(storage, folder, console).begin(finished, recipe);
             List<MetricsLine> lines = train(
@@ -257,7 +258,7 @@ public final class TrainingRun {
                     .filter(share -> share.isHigh() && !spark.isLocal())
                     .ifPresent(share -> console.note(share.text()));
             Reports.write(storage, folder, lines);
-            console.enforce(recipe.warnings());
+            console.enforce(recipe.warnings().onceBegun());
             String summary = folder.isTrial() ? "" : summary(session, checkpoints, store, lines, start, trackers);
             return new Finished(summary, lines);
         }
@@ -301,9 +302,9 @@ public final class TrainingRun {
     }
 
     /** Leaves no run behind if warnings stop it this early, so that the same command works once they are mended. */
-    private void enforceAtStart() {
+    private void enforceAtStart(WarningsRecipe rule) {
         try {
-            console.enforce(recipe.warnings());
+            console.enforce(rule);
             isUnbegun = false;
         } catch (RunException e) {
             if (isUnbegun) {
@@ -374,7 +375,7 @@ public final class TrainingRun {
                 start.policies(),
                 () -> steps.stream()
                         .takeWhile(step -> !journal.isFinished())
-                        .peek(step -> console.enforce(recipe.warnings()))
+                        .peek(step -> console.enforce(recipe.warnings().onceBegun()))
                         .iterator());
         finishedEarly = journal.isFinished();
     }

@@ -20,7 +20,8 @@ final class WarningsPage {
     static String markdown() {
         return Arrays.stream(WarningKind.values())
                 .sorted(Comparator.comparing(WarningKind::id))
-                .map(kind -> "\n## %s\n\n%s\n".formatted(kind.id(), kind.explanation()))
+                .map(kind -> "\n## %s\n\n%s\n"
+                        .formatted(kind.id(), (kind.isRefusal() ? "**Stops a new run.** " : "") + kind.explanation()))
                 .collect(Collectors.joining("", INTRODUCTION, ""));
     }
 }

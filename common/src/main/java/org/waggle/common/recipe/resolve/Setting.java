@@ -77,7 +77,7 @@ public record Setting(List<String> names, Class<?> type, Scope scope, List<Strin
             "allow-warnings",
             List.class,
             "warnings.allow",
-            "Names of warnings that do not stop a strict run, separated by commas.");
+            "Names of warnings that do not stop the run, separated by commas.");
     static final Setting LORA = new Setting(
             List.of("lora"),
             AdapterRecipe.class,

@@ -160,12 +160,10 @@ public final class RunConsole implements Log {
      * does not get past them. An earlier start's other warnings do not count, since their cause may have been fixed.
      */
     public synchronized void enforce(WarningsRecipe rule) {
-        if (rule.strict()) {
-            StrictWarnings.require(
-                    rule,
-                    warnings().stream()
-                            .filter(warning -> warning.step() > 0 || reported.containsValue(warning))
-                            .toList());
-        }
+        StrictWarnings.require(
+                rule,
+                warnings().stream()
+                        .filter(warning -> warning.step() > 0 || reported.containsValue(warning))
+                        .toList());
     }
 }

@@ -10,7 +10,7 @@ import org.waggle.common.message.Term;
 import org.waggle.common.recipe.WarningsRecipe;
 import org.waggle.common.warning.RunWarning;
 
-/** Turns the warnings that a strict recipe does not allow into one error. */
+/** Turns the warnings that a recipe forbids into one error. */
 public final class StrictWarnings {
 
     private StrictWarnings() {}
@@ -31,8 +31,9 @@ public final class StrictWarnings {
                     .collect(Collectors.joining(","));
             throw new RunException(
                     FailureKind.INPUT,
-                    "Stopped by warnings.strict (fix the causes below, or accept them in warnings.allow, as with %s)\n%s"
+                    "%s (fix the causes below, or accept them in warnings.allow, as with %s)\n%s"
                             .formatted(
+                                    rule.strict() ? "Stopped by warnings.strict" : "Cannot start the run",
                                     Term.ALLOW_WARNINGS.of(names),
                                     String.join("\n", WarningList.lines(forbidden, "  "))));
         }
