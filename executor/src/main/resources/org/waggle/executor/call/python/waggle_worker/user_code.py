@@ -9,6 +9,7 @@ import inspect
 import io
 import json
 import linecache
+import multiprocessing
 import os
 import pickle
 import shutil
@@ -110,6 +111,9 @@ class Code:
         for file, known in self.manifest["lines"].items():
             lines = [known.get(str(number + 1), "\n") for number in range(max(map(int, known), default=0))]
             linecache.cache[file] = (0, None, lines, file)
+        # Only a fork of this process has the copied functions, and Python 3.14 starts process pools from a fresh one.
+        if sys.platform == "linux" and multiprocessing.get_start_method(allow_none=True) is None:
+            multiprocessing.set_start_method("fork")
         unpickler = Unpickler(io.BytesIO(self.pickled))
         loaded = unpickler.load()
         if self.upload:
