@@ -47,7 +47,11 @@ def random_image(mode, seed=0):
 def errors(waggle, file):
     """Returns each level's distance from that of transformers."""
     files = waggle.jvm.org.waggle.vision.image.RgbFiles
-    actual, expected = levels(files.decode(file)), convert_to_rgb(opened(file), return_numpy=True)
+    image = opened(file)
+    # Pillow 13 keeps the alpha of a palette's entries in the palette, where transformers does not look for it.
+    if image.mode == "P" and image.has_transparency_data:
+        image = image.convert("RGBA")
+    actual, expected = levels(files.decode(file)), convert_to_rgb(image, return_numpy=True)
     assert (files.size(file).height(), files.size(file).width(), 3) == actual.shape == expected.shape
     return np.abs(actual.astype(int) - expected)
 
