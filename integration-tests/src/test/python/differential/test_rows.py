@@ -101,10 +101,16 @@ def _continued(row: Row, tokenizer: PreTrainedTokenizerFast) -> list[object]:
 
 @intended("omitted-tool-calls")
 def _with_tools_as_text(row: Row, name: str) -> Row:
-    """Returns a row as TRL needs it for Phi-4-mini, whose template reads neither `tools` nor `tool_calls`."""
-    if "tools" not in row or not name.startswith("phi4_mini"):
+    """Returns a row as TRL needs it for Phi-4-mini and SmolLM3, whose templates do not read `tool_calls`."""
+    if "tools" not in row or not name.startswith(("phi4_mini", "smollm3")):
         return row
     question, reply, *rest = row["messages"]
+    if name.startswith("smollm3"):
+        blocks = (
+            f"<tool_call>\n{json.dumps(call['function'], ensure_ascii=False)}\n</tool_call>" for call in reply["tool_calls"]
+        )
+        messages = [question, row_cases.message("assistant", "\n".join(blocks)), *rest]
+        return {"messages": messages, "chat_template_kwargs": {"xml_tools": row["tools"]}}
     tools, calls = (
         json.dumps([each["function"] for each in listed], ensure_ascii=False) for listed in (row["tools"], reply["tool_calls"])
     )
@@ -131,7 +137,7 @@ def _compare_exactly(waggle: Waggle, row: Row, name: str) -> None:
     """Compares `preprocessing: trl`, with and without assistant-only-loss."""
     tokenizer = tokenizer_of(name)
     with intended("assistant-mask-of-rewritten-templates"):
-        has_mask = "messages" in row and name not in ("llama3_1_v2", "mistral_v2", "qwen3_6_v2", "qwen3_8_v2")
+        has_mask = "messages" in row and name not in ("llama3_1_v2", "mistral_v2", "qwen3_6_v2", "qwen3_8_v2", "smollm3")
     for template in (None, _training_template(tokenizer)) if has_mask else (None,):
         wanted = shown(by_trl(_with_tools_as_text(row, name), tokenizer, template), tokenizer)
         found = shown(waggle.as_trl(row, assistant_only=bool(template)), tokenizer)

@@ -53,6 +53,7 @@ TEXT_CALLS = {
     "granite3_0": listed("<|tool_call|>", ""),
     "granite3_3": listed("<|tool_call|>", ""),
     "smollm3": hermes,
+    "smollm3_v2": hermes,
     "lfm2": pythonic,
     "lfm2_v3": pythonic,
 }
@@ -71,9 +72,11 @@ class Model:
         self.java = JavaClasses.of(waggle)
         recipe = self.java.ChatRecipe("", self.java.HashMap())
         self.prompts = self.java.prompts(self.java.read(files, self.java.HashMap._java_lang_class), recipe)
-        # TRL reads Python's False in LFM2's calls as a string, so these are compared with their template instead.
-        self.has_trl_parser = not name.startswith("lfm2") and trl.supports_tool_calling(self.tokenizer) and self._add_parser()
-        self.writes_calls = trl.supports_tool_calling(self.tokenizer) or name in ("mistral_list", "mistral_call_id")
+        # Calls in Python's syntax are compared with their template instead, since TRL reads LFM2's False as a string.
+        is_pythonic = name.startswith(("lfm2", "olmo3_instruct"))
+        self.has_trl_parser = not is_pythonic and trl.supports_tool_calling(self.tokenizer) and self._add_parser()
+        # TRL's probe has no call ids, which Mistral's earlier templates demand.
+        self.writes_calls = trl.supports_tool_calling(self.tokenizer) or "[TOOL_CALLS]" in TEMPLATES[name]
 
     def _add_parser(self) -> bool:
         try:
@@ -272,7 +275,10 @@ def test_calls_that_a_template_writes_are_read_back(models: list[Model], episode
     for model in others:
         for episode in episodes:
             variables = {"tools": episode.tools, **episode.variables}
-            played, messages = Played(model, episode.messages, variables), list(episode.messages)
+            # These show the system message only until a reply follows, whereas an episode never changes its prompt.
+            forgets_system = model.name.startswith(("mistral_7b", "mistral_nemo"))
+            messages = [message for message in episode.messages if not (forgets_system and message["role"] == "system")]
+            played = Played(model, messages, variables)
             assert played.text() == model.render(messages, variables), model.name
             for number, turn in enumerate(episode.turns):
                 ids = [f"turn{number}num{index}" for index in range(len(turn.calls))]
@@ -296,7 +302,7 @@ def own_inputs(name: str, episode: Episode) -> tuple[list[Json], Json]:
         return [system | {"tools": json.dumps([tool["function"] for tool in episode.tools])}, *rest], episode.variables
     # LFM2 would cut an earlier call at a </think> in its arguments, whereas an episode never changes its earlier turns.
     variables = {"keep_past_thinking": True, **episode.variables}
-    return list(episode.messages), {"xml_tools" if name == "smollm3" else "tools": episode.tools, **variables}
+    return list(episode.messages), {"xml_tools" if name.startswith("smollm3") else "tools": episode.tools, **variables}
 
 
 @batches(4)

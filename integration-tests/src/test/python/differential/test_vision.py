@@ -183,9 +183,11 @@ def test_images_that_the_model_does_not_see_are_reported(photos, folder, tmp_pat
         return {warning.name for warning in fitted.warnings}
 
     listed = {"task.columns": {"prompt": "prompt", "answer": "answer", "image": "image"}}
+    # Without their images, the rows have the same prompt.
+    blind = {"allow_warnings": "repeated-prompts"}
 
-    assert "unread-columns" in names(folder.parent / "decoder", "text", {"models.policy.prompts": "plain"})
-    assert "unread-images" in names(folder, "listed", listed)
+    assert "unread-columns" in names(folder.parent / "decoder", "text", {"models.policy.prompts": "plain"}, **blind)
+    assert "unread-images" in names(folder, "listed", listed, **blind)
     assert not {"unread-images", "unread-columns"} & names(folder, "named", inputCol="prompt")
 
 
