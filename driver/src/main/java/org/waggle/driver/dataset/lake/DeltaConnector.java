@@ -34,8 +34,8 @@ record DeltaConnector() implements Connector {
     public String advice(String release) {
         String artifact = switch (release) {
             case "3.5" -> "2.12:3.3.3";
-            case "4.0", "4.1" -> release + "_2.13:4.1.0";
-            case "4.2" -> "4.2_2.13:4.4.1";
+            case "4.0" -> "4.0_2.13:4.1.0";
+            case "4.1", "4.2" -> release + "_2.13:4.4.1";
             default -> "4.3_2.13:4.5.0";
         };
         return "add %s %s=%s %s=%scatalog.DeltaCatalog"
