@@ -121,7 +121,11 @@ def test_the_weights_that_a_trl_script_saves_follow_the_umask(set_umask: Callabl
 
 def test_sparks_local_folders_are_private(spark: SparkSession) -> None:
     jvm: Any = spark._jvm
-    blocks = jvm.org.apache.spark.SparkEnv.get().blockManager().diskBlockManager().localDirsString()
+    # Py4J cannot list the methods of Spark 4.3's SparkEnv, since one of them names a class that Spark lacks.
+    owner, result = (jvm.java.lang.Class.forName(f"org.apache.spark.{name}") for name in ("SparkEnv", "storage.BlockManager"))
+    invoke = jvm.java.lang.invoke
+    manager = invoke.MethodHandles.publicLookup().findVirtual(owner, "blockManager", invoke.MethodType.methodType(result))
+    blocks = manager.invokeWithArguments([spark.sparkContext._jsc.sc().env()]).diskBlockManager().localDirsString()
     files = Path(jvm.org.apache.spark.SparkFiles.getRootDirectory()).parent
 
     assert {mode(Path(folder)) for folder in [*blocks, files]} == {0o700}

@@ -39,10 +39,11 @@ def test_every_jvm_has_private_folders(spark, machines):
 
 
 def test_the_session_has_authentication_and_a_foreign_registrator(spark):
-    environment = spark._jvm.org.apache.spark.SparkEnv.get()
-    registered = environment.serializer().newKryo().getClassResolver()
+    conf = spark.sparkContext._jsc.sc().conf()
+    registered = spark._jvm.org.apache.spark.serializer.KryoSerializer(conf).newKryo().getClassResolver()
 
-    assert environment.securityManager().isAuthenticationEnabled()
+    assert conf.getBoolean("spark.authenticate", False)
+    assert conf.get("spark.serializer").endswith("KryoSerializer")
     assert registered.getRegistration(spark._jvm.SiteRegistrator().getClass()) is not None
 
 

@@ -108,7 +108,7 @@ def test_held_out_data_may_be_another_table(lake, tables):
     assert "10 rows: 6 to train on, 4 held out" in lake.check(table.root, "--set", f"task.held-out={tables['delta'].root}")
 
 
-def test_an_iceberg_table_of_a_catalog_is_read_as_of_its_newest_metadata_with_a_warning(lake):
+def test_an_iceberg_table_of_a_catalog_is_read_as_of_its_newest_metadata_on_request(lake):
     table = lake.table("iceberg", "of_catalog")
     table.append([1, 2])
     table.sql("DELETE FROM {} WHERE answer = '2'")
@@ -117,7 +117,7 @@ def test_an_iceberg_table_of_a_catalog_is_read_as_of_its_newest_metadata_with_a_
     for file in list(table.root.glob("metadata/v*.metadata.json")):
         file.rename(file.with_name(f"{int(file.name[1]):05d}-5f2c.metadata.json"))
 
-    output = lake.check(table.root, *NOTHING_HELD_OUT)
+    output = lake.check(table.root, *NOTHING_HELD_OUT, "--allow-warnings", "table-version-guessed")
 
     assert "1 rows: 1 to train on" in output
     assert "00003-5f2c.metadata.json" in output
