@@ -85,6 +85,9 @@ class _Channel:
         raise AttributeError(name)
 
     def _method(self, kind: str, *description: Any, **keys: Any) -> Callable[..., Any]:
+        # gRPC crashes the process if a method is registered on a closed channel, as when a stopped session releases a query.
+        keys.pop("_registered_method", None)
+
         def send(request: Any, *, metadata: Any = (), **options: Any) -> Any:
             channel, credentials = self._route()
             return getattr(channel, kind)(*description, **keys)(request, metadata=[*metadata, *credentials], **options)
