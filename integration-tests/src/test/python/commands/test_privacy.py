@@ -170,8 +170,12 @@ def listening(process):
 
 
 def exposed(folder):
-    """Returns the files that another user can read, but for a server's register of ids, which follows its own umask."""
-    return [file for file in other_user.readable_files(folder) if file.parent.name != ".ids" or is_planted(file.read_bytes())]
+    """Returns the files that another user can read, but for a server's own, which follow its umask: its ids and Spark's LZ4."""
+
+    def is_servers(file):
+        return (file.parent.name == ".ids" or file.name.startswith("liblz4-java-")) and not is_planted(file.read_bytes())
+
+    return [file for file in other_user.readable_files(folder) if not is_servers(file)]
 
 
 def is_planted(content):

@@ -132,8 +132,9 @@ def test_a_command_takes_a_secret_setting_from_a_variable(own, monkeypatch):
     monkeypatch.setenv("JUDGE", "planted")
 
     with connected(own.url) as spark:
-        _configure(["spark.waggle.env.JUDGE=Bearer ${env:JUDGE}"])
-        assert spark.conf.get("spark.waggle.env.JUDGE") == "Bearer planted"
+        # Spark 4.3 does not tell a client the value of a setting that it redacts.
+        _configure(["spark.judge=Bearer ${env:JUDGE}"])
+        assert spark.conf.get("spark.judge") == "Bearer planted"
         with pytest.raises(waggle.Error, match="environment variable NOT_SET"):
             _configure(["spark.waggle.env.JUDGE=${env:NOT_SET}"])
 
