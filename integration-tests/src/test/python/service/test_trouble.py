@@ -27,7 +27,9 @@ def server(tmp_path_factory):
         "spark.connect.session.manager.defaultSessionTimeout": f"{IDLE_SECONDS}s",
         "spark.connect.session.manager.maintenanceInterval": "1s",
     }
-    with serving(tmp_path_factory.mktemp("small"), settings, token=None) as started:
+    with serving(tmp_path_factory.mktemp("small"), settings, token=None) as started, pytest.MonkeyPatch.context() as patch:
+        # The client is the server's user, and so finds the token.
+        patch.setenv("HOME", started.machines.environment()["HOME"])
         yield started
 
 

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from support import older
-from support.cli import run
+from support.cli import ROOT, run
 
 RELEASES = {
     "4.45.2": "trl==0.11.4 peft==0.13.2 tokenizers==0.20.3 huggingface_hub==0.25.2 accelerate==1.0.1 tyro==0.8.14 shtab==1.14.2",
@@ -18,7 +18,7 @@ RELEASES = {
 @pytest.mark.parametrize("release", list(RELEASES))
 def test_scripts_for_an_earlier_transformers_run(release, tmp_path):
     """They need an earlier Python too, for which their tokenizers have a build."""
-    wheel = os.environ["WAGGLE_WHEEL"]
+    wheel = os.environ.get("WAGGLE_WHEEL") or run(ROOT / "deploy/wheel.sh", cwd=ROOT).strip()
     shared = (f"{name}=={version(name)}" for name in ("torch", "pyspark", "pytest"))
     python = older.environment(
         tmp_path, wheel, *shared, f"transformers=={release}", "datasets==4.0.0", *RELEASES[release].split()
