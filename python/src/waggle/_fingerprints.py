@@ -20,7 +20,7 @@ from types import CodeType, FunctionType, MethodType, ModuleType, SimpleNamespac
 from typing import Any, TypedDict
 
 _STANDARD_LIBRARY = Path(sysconfig.get_path("stdlib"))
-_PLAIN = (type(None), int, float, complex, str, bytes, range, enum.Enum, PurePath)
+_PLAIN = (type(None), int, float, complex, str, bytes, range, slice, enum.Enum, PurePath)
 _MAX_DEPTH = 100
 # The key of a function's own part. The others are the variables that it uses.
 OWN = ""
