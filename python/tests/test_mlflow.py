@@ -170,7 +170,9 @@ def test_a_spark_udf_answers_as_transform_does(mlflow, spark, trained):
 
     rows = spark.createDataFrame(ROWS).coalesce(1).select(udf("ask").alias("result")).collect()
 
-    assert [tuple(row.result) for row in rows] == [(text, None) for text in answers(trained[0], ROWS, **SAMPLING)]
+    expected = trained[0].transform(ROWS, **SAMPLING).select("answer", "answer_reason").collect()
+    # MLflow casts a column to text unless all its values are missing, and these rows have a completion that is cut off.
+    assert [tuple(row.result) for row in rows] == [(text, str(reason)) for text, reason in expected]
 
 
 def test_a_registered_adapter_outlives_its_base_its_run_and_further_training(mlflow, tmp_path):

@@ -39,7 +39,9 @@ class Predictor:
         given = [name for name in data if name in self._required or data[name].notna().any()]
         rows = _as_written(local_rows(data[given]), self._prompt)
         results = answer(self._request._replace(rows=rows, params=params or {}))
-        return type(data)(results, columns=self._outputs, index=data.index if len(rows) == len(data) else None)
+        # Pandas 3 would turn a missing text into NaN, which a server cannot send as JSON.
+        frame = type(data)(results, columns=self._outputs, index=data.index if len(rows) == len(data) else None, dtype=object)
+        return frame.astype({"score": float}) if self._request.scores else frame
 
 
 def _load_pyfunc(path: str, model_config: dict[str, Any] | None = None) -> Predictor:
