@@ -65,12 +65,12 @@ def test_dates_and_zoned_timestamps_of_a_saved_dataset_are_iso_text(spark, tmp_p
 @pytest.mark.parametrize("save", [None, Dataset.to_parquet, Dataset.save_to_disk])
 def test_classes_are_trained_by_their_names(save, spark, tmp_path):
     rows = Dataset.from_dict({"question": ["1=", "2="], "answer": [1, 0]})
-    rows = rows.cast_column("answer", ClassLabel(names=["even", "odd"]))
+    rows = rows.cast_column("answer", ClassLabel(names=["20", "31"]))
     path = str(tmp_path / ("rows.parquet" if save is Dataset.to_parquet else "rows"))
     if save:
         save(rows, path)
     waggle.Sft(MODEL, settings={"task.held-out": 0}, steps=1).fit(path if save else rows, tmp_path / "run")
-    assert sorted(row.answer for row in spark.read.parquet(str(tmp_path / "run/data/*.parquet")).collect()) == ["even", "odd"]
+    assert sorted(row.answer for row in spark.read.parquet(str(tmp_path / "run/data/*.parquet")).collect()) == ["20", "31"]
 
 
 def test_a_dataset_dict_is_trained_and_held_out_by_its_splits(spark, tmp_path, capsys):
