@@ -145,8 +145,8 @@ class LoraIT {
 
         assertThat(List.of(
                         Waggle.spark("local[2]", "train", "--resume", root),
-                        Waggle.run("generate", root, PROMPTS[0]),
-                        Waggle.run("export", root, "--out", own + "/merged")))
+                        Waggle.run("generate", root, PROMPTS[0], "--checkpoint=4"),
+                        Waggle.run("export", root, "--out", own + "/merged", "--checkpoint=4")))
                 .allSatisfy(outcome -> {
                     assertThat(outcome.err())
                             .contains(weights.getParent() + " has other weights than it was trained on");

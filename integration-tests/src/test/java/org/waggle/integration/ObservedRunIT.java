@@ -96,7 +96,11 @@ class ObservedRunIT {
     @Test
     void noSecretIsToBeSeen() throws IOException, InterruptedException {
         assertThat(scraped()).doesNotContain("honey");
-        assertThat(get("/environment/"))
+        String application = new ObjectMapper()
+                .readTree(get("/api/v1/applications"))
+                .at("/0/id")
+                .asText();
+        assertThat(get("/environment/") + get("/api/v1/applications/" + application + "/environment"))
                 .contains("spark.hadoop.fs.s3a.secret.key")
                 .doesNotContain("honey");
     }

@@ -135,7 +135,7 @@ class TablesIT {
                 .select("said", "said_reason")
                 .collectAsList();
         assertThat(answered.get(0).getString(0)).isNotNull();
-        assertThat(answered.get(0).isNullAt(1)).isTrue();
+        assertThat(answered.get(0).getString(1)).startsWith("cut off at the limit");
         assertThat(answered.get(1)).isEqualTo(RowFactory.create(null, "no text"));
         assertThat(answered.get(2)).isEqualTo(RowFactory.create(null, "16 tokens (must be 1 to 12)"));
     }

@@ -79,7 +79,8 @@ class UnfinishedRunIT {
         assertThat(List.of(
                         train(source().root(), "next"),
                         Waggle.run("generate", run, "1+1="),
-                        Waggle.run("export", run, folder.resolve("export").toString())))
+                        Waggle.run(
+                                "export", run, "--out", folder.resolve("export").toString())))
                 .allSatisfy(refused -> {
                     assertThat(refused.code()).isEqualTo(2);
                     assertThat(refused.err())
