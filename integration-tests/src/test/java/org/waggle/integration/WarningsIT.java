@@ -110,11 +110,11 @@ class WarningsIT {
     }
 
     @Test
-    void aMisspelledLoraTargetStopsANewRunButNotOneThatHasBegun() {
+    void aMisspelledLoraModuleStopsANewRunButNotOneThatHasBegun() {
         Path model =
                 Path.of("../executor/src/test/resources/golden/models/qwen3").toAbsolutePath();
         String[] misspelled = {
-            "--set", "models={policy: {path: '%s', adapter: {type: lora, targets: [q_proj, v_prj]}}}".formatted(model)
+            "--set", "models={policy: {path: '%s', adapter: {type: lora, modules-to-save: [v_prj]}}}".formatted(model)
         };
 
         Waggle.Outcome stopped = train(misspelled);
