@@ -371,11 +371,12 @@ public final class TrainingRun {
             journal.endPostponed(
                     schedule.at(start.finished()), start.policies(), checkpoint, lines.get(lines.size() - 1));
         });
+        WarningsRecipe rule = recipe.warnings().onceBegun();
         loop.run(
                 start.policies(),
                 () -> steps.stream()
                         .takeWhile(step -> !journal.isFinished())
-                        .peek(step -> console.enforce(recipe.warnings().onceBegun()))
+                        .peek(step -> console.enforce(rule))
                         .iterator());
         finishedEarly = journal.isFinished();
     }

@@ -35,6 +35,7 @@ record TurnMarkers(
      */
     static TurnMarkers of(Function<ObjectNode, String> template, String bos) {
         String withSystem = rendered(template, "system", "user");
+        String answered = rendered(template, "user", "assistant");
         List<String> openings = Stream.of(rendered(template, "user"), withSystem)
                 .map(text -> withoutBos(text.substring(0, Math.max(0, text.indexOf(PROBE))), bos))
                 .flatMap(prefix -> markers(prefix).limit(1).filter(prefix::startsWith))
@@ -44,10 +45,10 @@ record TurnMarkers(
                 openings,
                 withoutBos(withSystem, bos).startsWith(PROBE),
                 markers(tail(rendered(template, "user"))).toList(),
-                tail(rendered(template, "user", "assistant")),
+                tail(answered),
                 withSystem
                         + rendered(template, "user", "assistant", "user")
-                        + rendered(template, "user", "assistant")
+                        + answered
                         + rendered(template, "user", "assistant", "tool"));
     }
 
