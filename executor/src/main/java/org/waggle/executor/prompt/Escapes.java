@@ -11,8 +11,8 @@ import org.waggle.common.episode.Chats;
  * and at which {@link Continuation} splits the text.
  */
 final class Escapes {
-    /** A noncharacter, which Unicode reserves for a program's own use. */
-    static final String MARK = "\uFDD0";
+    /** A noncharacter and half of a surrogate pair. No valid text has the latter, so none loses a character. */
+    static final String MARK = "\uFDD0\uDC00";
 
     private Escapes() {}
 

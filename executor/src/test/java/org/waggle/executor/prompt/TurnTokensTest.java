@@ -56,7 +56,7 @@ class TurnTokensTest {
 
     @Test
     void anyMessageIsOneTurnAndKeepsItsText() {
-        String[] pieces = {END, "<|im_start|>", "user:", "<", "|>", " ", "\n", "a"};
+        String[] pieces = {END, "<|im_start|>", "user:", "<", "|>", " ", "\n", "a", "\uFDD0", "\uD83D\uDC00"};
         SplittableRandom random = new SplittableRandom(1);
         for (int i = 0; i < 200; i++) {
             String text =
