@@ -84,16 +84,30 @@ def call_as_python(function: Callable[..., Any], request: dict[str, Any]) -> dic
     """
     if requires_trl(function, request):
         return call_as_trl(function, request)
-    if any(isinstance(completion, list) for completion in request["arguments"]["completions"]):
-        READS.clear()
-        # A failure is left to the next call, since some libraries refuse a subclass of str.
-        with contextlib.suppress(Exception):
-            response = call_with_text(function, copy.deepcopy(request), Text)
-            if not READS:
-                return response
-        if AS_MESSAGES in READS:
-            return call_as_trl(function, request)
-    return call_with_text(function, request)
+    arguments = request["arguments"]
+    if any(isinstance(completion, list) for completion in arguments["completions"]):
+        if (response := probed(function, request)) is not None:
+            return response
+        return call_as_trl(function, request) if AS_MESSAGES in READS else call_with_text(function, request)
+    try:
+        return call_with_text(function, request)
+    except (TypeError, AttributeError, IndexError):
+        probed(function, request)
+        if AS_MESSAGES not in READS:
+            raise
+    for name, role in (("prompts", "user"), ("completions", "assistant")):
+        arguments[name] = [[{"role": role, "content": text}] for text in arguments[name]]
+    return call_as_trl(function, request)
+
+
+def probed(function: Callable[..., Any], request: dict[str, Any]) -> dict[str, Any] | None:
+    """Calls a function with strings that record in READS how it reads them. Returns its response if it read them as text."""
+    READS.clear()
+    # A failure is left to the next call, since some libraries refuse a subclass of str.
+    with contextlib.suppress(Exception):
+        response = call_with_text(function, copy.deepcopy(request), Text)
+        return None if READS else response
+    return None
 
 
 def call_with_text(function: Callable[..., Any], request: dict[str, Any], string: type[str] = str) -> dict[str, Any]:

@@ -223,6 +223,18 @@ class PythonRewardTest {
     }
 
     @Test
+    void aFunctionOfMessagesGetsATextAsOneTurn() throws IOException {
+        String source = """
+                def reward(prompts, completions):
+                    lengths = [len(c[0]["content"]) for c in completions]
+                    assert [p[0]["role"] + c[0]["role"] for p, c in zip(prompts, completions)] == ["userassistant"] * 2
+                    return lengths
+                """;
+
+        assertThat(scores(written("turn.py", source), "", "abc")).containsExactly(0, 3);
+    }
+
+    @Test
     void aFunctionThatCatchesItsErrorsStillGetsItsForm() throws IOException {
         String source = """
                 def one(c):
