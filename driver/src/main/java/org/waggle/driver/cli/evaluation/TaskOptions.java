@@ -37,6 +37,7 @@ import org.waggle.executor.rollout.inference.EpisodeRunner;
 import org.waggle.executor.rollout.inference.InferenceModel;
 import org.waggle.executor.score.evaluator.CombinedEvaluator;
 import org.waggle.executor.score.evaluator.MajorityAtK;
+import org.waggle.executor.score.evaluator.MeanScore;
 import org.waggle.executor.score.evaluator.PassAtK;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -272,7 +273,7 @@ final class TaskOptions {
         return problems;
     }
 
-    /** Returns an evaluator of pass@k and maj@k on the same completions. */
+    /** Returns an evaluator of pass@k, maj@k and the mean reward on the same completions. */
     Evaluator evaluator(SortedMap<String, Reward> channels, SamplingSettings settings, Optional<Sampler> search) {
         String judge = channel(channels);
         List<Integer> counts =
@@ -280,7 +281,8 @@ final class TaskOptions {
         return new CombinedEvaluator(
                 List.of(
                         new PassAtK(problems(), samples, counts, judge, threshold, settings),
-                        new MajorityAtK(problems(), samples, counts, judge, threshold, answer, settings)),
+                        new MajorityAtK(problems(), samples, counts, judge, threshold, answer, settings),
+                        new MeanScore(problems(), samples, judge, settings)),
                 search.orElse(null));
     }
 
