@@ -245,7 +245,7 @@ public enum WarningKind {
     CHANGED_MODEL_IGNORED(
             "A script resumes a run that started from another model than the one that it now passes. The run continues from its own checkpoint. To train the other model, do not resume."),
     RESUMED_WITHOUT_COMPARISON(
-            "A resumed run uses its stored data and code, but could not check whether yours are still the same: an earlier release started it, the rows are passed in another form, or they cannot be read now. If you have changed them, start another run."),
+            "A resumed run uses its stored data and code, but could not check whether yours are still the same: it has no record of them, the rows are passed in another form, or they cannot be read now. If you have changed them, start another run."),
 
     // Python and Spark ML programs
     SETTING_WITHOUT_EFFECT(

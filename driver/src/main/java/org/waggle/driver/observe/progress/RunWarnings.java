@@ -91,14 +91,13 @@ public final class RunWarnings {
     }
 
     List<RunWarning> all() {
-        return List.copyOf(all.values());
+        return all.values().stream().distinct().toList();
     }
 
     /** Adds printed warnings by their plain form. A known warning keeps its place, and takes the new words. */
     void add(Map<RunWarning, RunWarning> warnings) {
         List<RunWarning> before = all();
-        // Release 0.2.0 stored no plain form, so its warnings are known by their printed one.
-        warnings.forEach((plain, printed) -> all.put(all.containsKey(printed) ? printed : plain, printed));
+        all.putAll(warnings);
         if (!before.equals(all())) {
             write();
         }

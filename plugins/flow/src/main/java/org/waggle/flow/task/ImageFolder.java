@@ -2,26 +2,16 @@ package org.waggle.flow.task;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.TreeMap;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
-import org.waggle.common.data.Problem;
-import org.waggle.common.data.Seed;
-import org.waggle.common.data.Split;
 import org.waggle.common.failure.Check;
 import org.waggle.common.recipe.ComponentAlias;
 import org.waggle.common.spi.Resource;
 import org.waggle.executor.prompt.task.BadRowAction;
-import org.waggle.executor.prompt.task.Epochs;
 import org.waggle.executor.prompt.task.RowTask;
 
-/**
- * An alias for a dataset of the format {@code images}. It acts as a task only for stored runs that have no data
- * snapshot, so that they resume with their original images, prompts and order.
- */
+/** An alias for a dataset of the format {@code images}. */
 @Doc("A folder of images; short for a dataset with format: images. Prompts come from its metadata, else from caption"
         + " files, else from the names of its subfolders.")
 public record ImageFolder(
@@ -41,7 +31,7 @@ public record ImageFolder(
         @Doc(
                 "Action for an image that is missing or corrupt, or whose prompt is too long: drop skips it, refuse fails the run.")
         BadRowAction invalid)
-        implements ImageTask, ComponentAlias {
+        implements ComponentAlias, ImageFolderMigration {
     private static final String USUAL_PROMPT_KEY = "text";
     private static final double USUAL_SHARE = 0.05;
 
@@ -66,28 +56,5 @@ public record ImageFolder(
             dataset.put("held-out", heldOut);
         }
         return dataset.toString();
-    }
-
-    @Override
-    public long size(Split split) {
-        int all = entries().size();
-        int held = (int) (all * heldOut);
-        return split == Split.TRAIN ? all - held : held;
-    }
-
-    @Override
-    public Problem problem(Seed seed, Split split, long index) {
-        long training = size(Split.TRAIN);
-        long place =
-                split == Split.TRAIN ? new Epochs(training, seed.at("dataset")).problemAt(index) : training + index;
-        ImageListing.Entry entry = entries().get((int) place);
-        Map<String, String> columns = new TreeMap<>(entry.columns());
-        columns.put(RowTask.COMPLETION, entry.uri());
-        String answer = columns.remove(RowTask.ANSWER);
-        return new Problem(entry.name(), entry.prompt(), answer == null ? "" : answer, columns);
-    }
-
-    private List<ImageListing.Entry> entries() {
-        return ImageListing.of(path, promptKey);
     }
 }
