@@ -98,7 +98,7 @@ class ActiveRewardModel(PairsPhase):
 
     Paper: Making RL with Preference-based Feedback Efficient via Randomization, arXiv:2310.14554
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-5 at 4096,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-5 at 4096,
     lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, objective=bradley-terry, reference=auto, task=query.
@@ -113,7 +113,7 @@ class AdaptiveCompute(RlPhase):
 
     Paper: Adaptive Inference-Time Compute, arXiv:2410.02725
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
     num_generations=2, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, num_iterations=1,
     lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
     max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0,
@@ -131,7 +131,7 @@ class AttributeRewardModel(LabelledPhase):
 
     Paper: Directional Preference Alignment, arXiv:2402.18571
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-5 at 4096,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-5 at 4096,
     lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=0, eval_strategy=0, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, objective=squared-error, reference=none, task=recipe.
@@ -146,7 +146,7 @@ class Awr(RlPhase):
 
     Paper: Advantage-Weighted Regression, arXiv:1910.00177
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
     num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, num_iterations=1,
     lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
     max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0,
@@ -164,7 +164,7 @@ class B2Diffurl(RlPhase):
 
     Paper: B²-DiffuRL, arXiv:2503.11240
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
     num_generations=5, beta=auto, epsilon=0.1, epsilon_high=0.1, num_iterations=2, lr_scheduler_type=constant,
     warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
     eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0, last_batch=auto, allocator=fixed,
@@ -182,7 +182,7 @@ class BestOfN(RlPhase):
 
     Paper: Preference Fine-Tuning of LLMs Should Leverage Suboptimal, On-Policy Data, arXiv:2404.14367
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
     num_generations=10, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, num_iterations=1,
     lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
     max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0,
@@ -200,7 +200,7 @@ class BestOfNNegative(RlPhase):
 
     Paper: Preference Fine-Tuning of LLMs Should Leverage Suboptimal, On-Policy Data, arXiv:2404.14367
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
     num_generations=10, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, num_iterations=1,
     lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
     max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0,
@@ -218,7 +218,7 @@ class Cispo(RlPhase):
 
     Paper: MiniMax-M1, arXiv:2506.13585
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
     num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, num_iterations=1,
     lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
     max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0,
@@ -236,7 +236,7 @@ class D3s(RlPhase):
 
     Paper: Dynamic Dual-Level Down-Sampling, arXiv:2509.22115
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
     num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2,
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
@@ -255,7 +255,7 @@ class Dapo(RlPhase):
 
     Paper: DAPO, arXiv:2503.14476
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=96, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=96, learning_rate=auto,
     num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2,
     epsilon_high=0.28, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
@@ -275,7 +275,7 @@ class Ddpo(RlPhase):
 
     Paper: Training Diffusion Models with Reinforcement Learning, arXiv:2305.13301
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
     num_generations=8, beta=auto, epsilon=1e-4, epsilon_high=1e-4, num_iterations=1, lr_scheduler_type=constant,
     warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
     eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0, last_batch=auto, allocator=fixed,
@@ -293,7 +293,7 @@ class Directional(RlPhase):
 
     Paper: Directional Preference Alignment, arXiv:2402.18571
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
     num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, num_iterations=1,
     lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
     max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0,
@@ -311,7 +311,7 @@ class Distillation(RlPhase):
 
     Paper: On-Policy Distillation of Language Models, arXiv:2306.13649
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
     num_generations=1, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=1, num_iterations=1,
     lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
     max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0,
@@ -329,7 +329,7 @@ class Dpo(PairsPhase):
 
     Paper: Direct Preference Optimization, arXiv:2305.18290
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-6 at 4096,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-6 at 4096,
     beta=0.1, lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, objective=dpo, reference=auto, task=recipe.
@@ -343,7 +343,7 @@ class DpoNorm(PairsPhase):
 
     Paper: TÜLU 3, arXiv:2411.15124
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 5e-7 at 4096,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 5e-7 at 4096,
     beta=5, lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, objective=dpo, reference=auto, task=recipe.
@@ -358,7 +358,7 @@ class DrGrpo(RlPhase):
 
     Paper: Understanding R1-Zero-Like Training, arXiv:2503.20783
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
     num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2,
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
@@ -378,7 +378,7 @@ class EconProverHeads(RlPhase):
 
     Paper: EconProver, arXiv:2509.12603
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
     num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2,
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
@@ -398,7 +398,7 @@ class EconProverSwitch(PairsPhase):
 
     Paper: EconProver, arXiv:2509.12603
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-6 at 4096,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-6 at 4096,
     beta=0.1, lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, objective=dpo, reference=auto, task=query.
@@ -414,7 +414,7 @@ class Eef(SftPhase):
 
     Paper: Exploring Expert Failures Improves LLM Agent Tuning, arXiv:2504.13145
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 2e-5 at 4096,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 2e-5 at 4096,
     lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, objective=cross-entropy, task=query.
@@ -447,7 +447,7 @@ class EntropySft(SftPhase):
 
     Paper: Light-IF, arXiv:2508.03178
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 2e-5 at 4096,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 2e-5 at 4096,
     lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, objective=entropy-sft, task=recipe.
@@ -462,7 +462,7 @@ class FlowGrpo(RlPhase):
 
     Paper: Flow-GRPO, arXiv:2505.05470
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
     num_generations=8, beta=0.04, epsilon=1e-4, epsilon_high=1e-4, num_iterations=1, lr_scheduler_type=constant,
     warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
     eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0, last_batch=auto, allocator=fixed,
@@ -481,7 +481,7 @@ class GRa(RlPhase):
 
     Paper: Gated Reward Accumulation, arXiv:2508.10548
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
     num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2,
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
@@ -500,7 +500,7 @@ class G2rpo(RlPhase):
 
     Paper: G²RPO, arXiv:2510.01982
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=4, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=4, learning_rate=auto,
     num_generations=96, beta=0, epsilon=1e-4, epsilon_high=1e-4, num_iterations=1, lr_scheduler_type=constant,
     warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
     eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0, last_batch=auto, allocator=fixed,
@@ -519,7 +519,7 @@ class Grpo(RlPhase):
 
     Paper: DeepSeekMath, arXiv:2402.03300
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
     num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2,
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
@@ -538,7 +538,7 @@ class Gspo(RlPhase):
 
     Paper: Group Sequence Policy Optimization, arXiv:2507.18071
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
     num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=3e-4,
     epsilon_high=4e-4, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
@@ -557,7 +557,7 @@ class GuiG1(RlPhase):
 
     Paper: GUI-G1, arXiv:2505.15810
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
     num_generations=8, max_completion_length=512, temperature=0.9, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2,
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
@@ -575,7 +575,7 @@ class Gvm(RlPhase):
 
     Paper: Gradient Variance Minimization, arXiv:2505.02391
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
     max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, epsilon=0.2, epsilon_high=0.2,
     num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
@@ -593,7 +593,7 @@ class Hicogen(RlPhase):
 
     Paper: HiCoGen, arXiv:2511.19965
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
     num_generations=16, beta=0, epsilon=1e-4, epsilon_high=1e-4, num_iterations=1, lr_scheduler_type=constant,
     warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
     eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0, last_batch=auto, allocator=fixed,
@@ -611,7 +611,7 @@ class InstructVideo(RlPhase):
 
     Paper: InstructVideo, arXiv:2312.12490
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
     num_generations=1, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=editing, composer=weighted-sum,
@@ -628,7 +628,7 @@ class Ipo(PairsPhase):
 
     Paper: A General Theoretical Paradigm, arXiv:2310.12036
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-6 at 4096,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-6 at 4096,
     beta=0.1, lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, objective=ipo, reference=auto, task=recipe.
@@ -643,7 +643,7 @@ class JudgeSft(SftPhase):
 
     Paper: Inference-Time Scaling for Generalist Reward Modeling, arXiv:2504.02495; OpenRubrics, arXiv:2510.07743
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 5e-6 at 4096,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 5e-6 at 4096,
     lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, objective=cross-entropy, task=query.
@@ -658,7 +658,7 @@ class Kto(LabelledPhase):
 
     Paper: KTO: Model Alignment as Prospect Theoretic Optimization, arXiv:2402.01306
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-6 at 4096,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-6 at 4096,
     beta=0.1, lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, objective=kto, reference=auto, task=recipe.
@@ -670,7 +670,7 @@ class Kto(LabelledPhase):
 class Labelled(LabelledPhase):
     """A phase of type `labelled`, with components of your choice.
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-5 at 4096,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-5 at 4096,
     lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=0, eval_strategy=0, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, objective=binary-cross-entropy, reference=none, task=recipe.
@@ -685,7 +685,7 @@ class LightIf(RlPhase):
 
     Paper: Light-IF, arXiv:2508.03178
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
     num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0.001, epsilon=0.2,
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
@@ -704,7 +704,7 @@ class Luce(RlPhase):
 
     Paper: Self-Consuming Generative Models with Curated Data, arXiv:2407.09499
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
     num_generations=4, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, num_iterations=1,
     lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
     max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0,
@@ -722,8 +722,8 @@ class MasterRm(SftPhase):
 
     Paper: One Token to Fool LLM-as-a-Judge, arXiv:2507.08794
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=128, learning_rate=auto 5e-6 at 4096,
-    lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=128, learning_rate=auto 5e-6 at
+    4096, lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, objective=cross-entropy, task=judgements.
     """
@@ -737,7 +737,7 @@ class MetaRewardModel(LabelledPhase):
 
     Paper: Inference-Time Scaling for Generalist Reward Modeling, arXiv:2504.02495
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-5 at 4096,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-5 at 4096,
     lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=0, eval_strategy=0, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, objective=binary-cross-entropy, reference=none, task=query.
@@ -752,7 +752,7 @@ class MetaRm(PairsPhase):
 
     Paper: Secrets of RLHF in Large Language Models Part II: Reward Modeling, arXiv:2401.06080
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-5 at 4096,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-5 at 4096,
     lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, objective=meta-rm, reference=auto, task=query.
@@ -767,7 +767,7 @@ class MultiTurn(RlPhase):
 
     Paper: A Practitioner's Guide to Multi-turn Agentic Reinforcement Learning, arXiv:2510.01132
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=256, learning_rate=auto 1e-6 at 4096,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=256, learning_rate=auto 1e-6 at 4096,
     num_generations=1, max_completion_length=512, temperature=0.7, top_p=1, top_k=0, min_p=0, beta=0.01, epsilon=0.2,
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
@@ -786,7 +786,7 @@ class Oni(RlPhase):
 
     Paper: Online Intrinsic Rewards for Decision Making Agents from Large Language Model Feedback, arXiv:2410.23022
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
     num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2,
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
@@ -804,7 +804,7 @@ class Orpo(PairsPhase):
 
     Paper: ORPO, arXiv:2403.07691
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-6 at 4096,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-6 at 4096,
     beta=0.1, lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, objective=orpo, reference=auto, task=recipe.
@@ -816,7 +816,7 @@ class Orpo(PairsPhase):
 class Pairs(PairsPhase):
     """A phase of type `pairs`, with components of your choice.
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-6 at 4096,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-6 at 4096,
     beta=0.1, lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, objective=dpo, reference=auto, task=recipe.
@@ -831,7 +831,7 @@ class PfPpo(RlPhase):
 
     Paper: Policy Filtration in RLHF, arXiv:2409.06957
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
     num_generations=5, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0.01, epsilon=0.2,
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
@@ -849,7 +849,7 @@ class PfPpoCritic(RlPhase):
 
     Paper: Policy Filtration in RLHF, arXiv:2409.06957
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
     num_generations=5, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0.01, epsilon=0.2,
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
@@ -868,7 +868,7 @@ class Polar(PairsPhase):
 
     Paper: Pre-Trained Policy Discriminators are General Reward Models, arXiv:2507.05197
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1.4e-5 at
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1.4e-5 at
     4096, lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, objective=bradley-terry, reference=auto, task=query.
@@ -883,7 +883,7 @@ class Ppo(RlPhase):
 
     Paper: Proximal Policy Optimization, arXiv:1707.06347
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=256, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=256, learning_rate=auto,
     num_generations=1, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2,
     epsilon_high=0.2, num_iterations=4, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
@@ -901,7 +901,7 @@ class Raft(RlPhase):
 
     Paper: RAFT, arXiv:2304.06767
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
     num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, num_iterations=1,
     lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
     max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0,
@@ -919,7 +919,7 @@ class RaftPlusPlus(RlPhase):
 
     Paper: A Minimalist Approach to LLM Reasoning, arXiv:2504.11343
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
     num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, epsilon=0.2,
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
@@ -937,7 +937,7 @@ class Rdd(RlPhase):
 
     Paper: Exploration by Random Distribution Distillation, arXiv:2505.11044
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
     num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2,
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
@@ -956,7 +956,7 @@ class Redi(PairsPhase):
 
     Paper: Harnessing Negative Signals, arXiv:2505.24850
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-6 at 4096,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-6 at 4096,
     lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, objective=redi, reference=auto, task=recipe.
@@ -971,7 +971,7 @@ class Reinforce(RlPhase):
 
     Paper: Simple Statistical Gradient-Following Algorithms, doi:10.1007/BF00992696
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
     num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, num_iterations=1,
     lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
     max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0,
@@ -989,7 +989,7 @@ class ReinforceAda(RlPhase):
 
     Paper: Reinforce-Ada, arXiv:2510.04996
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
     max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2, epsilon_high=0.28,
     num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
@@ -1006,7 +1006,7 @@ class ReinforcePlusPlus(RlPhase):
 
     Paper: REINFORCE++, arXiv:2501.03262
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=256, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=256, learning_rate=auto,
     num_generations=1, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2,
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
@@ -1024,7 +1024,7 @@ class ReinforceRej(RlPhase):
 
     Paper: A Minimalist Approach to LLM Reasoning, arXiv:2504.11343
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
     num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2,
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
@@ -1043,7 +1043,7 @@ class Rere(RlPhase):
 
     Paper: Reinforced Preference Optimization for Recommendation, arXiv:2510.12211
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
     num_generations=16, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0.001, epsilon=0.2,
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
@@ -1080,7 +1080,7 @@ class RewardModel(PairsPhase):
 
     Paper: InstructGPT, arXiv:2203.02155
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-5 at 4096,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-5 at 4096,
     lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, objective=bradley-terry, reference=auto, task=recipe.
@@ -1092,7 +1092,7 @@ class RewardModel(PairsPhase):
 class Rl(RlPhase):
     """A phase of type `rl`, with components of your choice.
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
     num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2,
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
@@ -1110,7 +1110,7 @@ class Rloo(RlPhase):
 
     Paper: Back to Basics, arXiv:2402.14740
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
     num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2,
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
@@ -1130,7 +1130,7 @@ class Rlvr(RlPhase):
 
     Paper: TÜLU 3, arXiv:2411.15124
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=224, learning_rate=auto 3e-7 at 4096,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=224, learning_rate=auto 3e-7 at 4096,
     num_generations=1, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2,
     epsilon_high=0.2, num_iterations=4, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
@@ -1149,7 +1149,7 @@ class Rpo(RlPhase):
 
     Paper: Subject-driven Text-to-Image Generation via Preference-based Reinforcement Learning, arXiv:2407.12164
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=4, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=4, learning_rate=auto,
     num_generations=2, beta=1, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0,
     adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20,
     early_stopping_patience=0, early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=with-reference,
@@ -1167,7 +1167,7 @@ class Rso(RlPhase):
 
     Paper: Statistical Rejection Sampling Improves Preference Optimization, arXiv:2309.06657
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
     num_generations=64, max_completion_length=512, temperature=0.7, top_p=1, top_k=40, min_p=0, beta=0.05,
     num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
@@ -1220,7 +1220,7 @@ class SelfRewarding(PairsPhase):
 
     Paper: Self-Rewarding Language Models, arXiv:2401.10020
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 5e-7 at 4096,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 5e-7 at 4096,
     beta=0.1, lr_scheduler_type=cosine, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, objective=dpo, reference=auto, task=query.
@@ -1252,7 +1252,7 @@ class Sft(SftPhase):
 
     Paper: InstructGPT, arXiv:2203.02155
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 2e-5 at 4096,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 2e-5 at 4096,
     lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, objective=cross-entropy, task=recipe.
@@ -1267,7 +1267,7 @@ class Simpo(PairsPhase):
 
     Paper: SimPO, arXiv:2405.14734
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-6 at 4096,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-6 at 4096,
     beta=2, lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, objective=simpo, reference=auto, task=recipe.
@@ -1282,7 +1282,7 @@ class Slic(PairsPhase):
 
     Paper: SLiC-HF, arXiv:2305.10425
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-6 at 4096,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-6 at 4096,
     beta=0.1, lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, objective=slic, reference=auto, task=recipe.
@@ -1354,7 +1354,7 @@ class SparkStepwise(LabelledPhase):
 
     Paper: Stepwise Process-Aware Rewards for Reference-Free RL, arXiv:2512.03244
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-5 at 4096,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-5 at 4096,
     lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=0, eval_strategy=0, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, objective=binary-cross-entropy, reference=none, task=query.
@@ -1369,7 +1369,7 @@ class Spct(RlPhase):
 
     Paper: Inference-Time Scaling for Generalist Reward Modeling, arXiv:2504.02495
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
     num_generations=4, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0.08, epsilon=0.2,
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
@@ -1389,7 +1389,7 @@ class TemporalSelfRewarding(PairsPhase):
 
     Paper: Temporal Self-Rewarding Language Models, arXiv:2508.06026
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 5e-7 at 4096,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 5e-7 at 4096,
     beta=0.1, lr_scheduler_type=cosine, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, objective=dpo, reference=auto, task=query.
@@ -1404,7 +1404,7 @@ class ToolRl(RlPhase):
 
     Paper: ToolRL, arXiv:2504.13958
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
     num_generations=4, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2,
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
@@ -1423,7 +1423,7 @@ class TreeRpo(RlPhase):
 
     Paper: Dynamic-TreeRPO, arXiv:2509.23352
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
     num_generations=16, epsilon=5e-5, epsilon_high=1.5e-4, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0,
     weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
     eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0, last_batch=auto, allocator=fixed,
@@ -1441,7 +1441,7 @@ class TuluDpo(PairsPhase):
 
     Paper: TÜLU 3, arXiv:2411.15124
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 5e-7 at 4096,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 5e-7 at 4096,
     beta=5, lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, objective=dpo, reference=auto, task=query.
@@ -1457,7 +1457,7 @@ class UnifiedRewardThink(RlPhase):
 
     Paper: Unified Multimodal Chain-of-Thought Reward Model, arXiv:2505.03318
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
     num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0.04, epsilon=0.2,
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
@@ -1478,7 +1478,7 @@ class Upo(PairsPhase):
     Paper: Self-Evolutionary Large Language Models through Uncertainty-Enhanced Preference Optimization,
     arXiv:2409.11212
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 5e-6 at 4096,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 5e-6 at 4096,
     beta=0.1, lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, objective=dpo, reference=auto, task=query.
@@ -1493,7 +1493,7 @@ class Vas(LabelledPhase):
 
     Paper: Value Augmented Sampling, arXiv:2405.06639
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-5 at 4096,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-5 at 4096,
     lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=0, eval_strategy=0, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, objective=lambda-return, reference=none, task=query.
@@ -1508,7 +1508,7 @@ class Verifier(LabelledPhase):
 
     Paper: Training Verifiers, arXiv:2110.14168; Let's Verify Step by Step, arXiv:2305.20050
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-5 at 4096,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-5 at 4096,
     lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=0, eval_strategy=0, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, objective=binary-cross-entropy, reference=none, task=recipe.
@@ -1523,7 +1523,7 @@ class WReinforce(RlPhase):
 
     Paper: The Surprising Effectiveness of Negative Reinforcement, arXiv:2506.01347
 
-    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
     num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2,
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,

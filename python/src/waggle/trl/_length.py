@@ -105,7 +105,7 @@ def _evaluations(plan: Plan) -> None:
 
 def _best(plan: Plan) -> None:
     args = plan.args
-    plan.settings["checkpoints.best"] = ""
+    plan.settings |= {"checkpoints.best": "", "checkpoints.result": "last"}
     if args.save_strategy == "best" and args.metric_for_best_model is None:
         plan.refuse("save_strategy", "set metric_for_best_model too")
     if args.eval_strategy == "no":

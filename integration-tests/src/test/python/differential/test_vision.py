@@ -231,8 +231,8 @@ def test_a_query_that_hashes_conversations_trains_the_same_weights_in_any_folder
 
 @pytest.mark.usefixtures("spark")
 @pytest.mark.parametrize("source", ["list", "rows.jsonl", "rows.parquet"])
-@pytest.mark.parametrize(("images", "limit"), [(1, 4096), (0, 1024)])
-def test_images_in_content_parts_raise_the_default_length_limit(source, images, limit, folder, tmp_path):
+@pytest.mark.parametrize("images", [1, 0])
+def test_only_the_context_limits_rows_with_images_in_content_parts(source, images, folder, tmp_path):
     image = {"type": "image", "image": base64.b64encode(png(0)).decode()}
     user = {"role": "user", "content": [{"type": "text", "text": 'Which "image": this one?'}, *[image] * images]}
     rows = [{"messages": [user, {"role": "assistant", "content": [{"type": "text", "text": "red"}]}]}]
@@ -242,7 +242,7 @@ def test_images_in_content_parts_raise_the_default_length_limit(source, images, 
     trainer = waggle.Sft(folder, steps=1, batch_size=1, settings={"task.held-out": 0})
     trainer.fit(rows if source == "list" else tmp_path / source, run=tmp_path / "run")
 
-    assert yaml.safe_load((tmp_path / "run/recipe.yaml").read_text())["task"]["max-tokens"] == limit
+    assert yaml.safe_load((tmp_path / "run/recipe.yaml").read_text())["task"]["max-tokens"] == 0
 
 
 @pytest.mark.usefixtures("spark")

@@ -204,6 +204,7 @@ public final class BuiltinPlugin implements Plugin {
                 .add(Task.class, "query", Query.class)
                 .add(Task.class, "recipe", RecipeTask.class)
                 .add(HeldOut.class, "count", HeldOut.Count.class)
+                .add(HeldOut.class, "marked", HeldOut.Marked.class)
                 .add(HeldOut.class, "share", HeldOut.Share.class)
                 .add(HeldOut.class, "files", HeldOut.Files.class)
                 .add(HeldOut.class, "named", HeldOut.Named.class)

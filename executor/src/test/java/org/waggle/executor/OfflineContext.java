@@ -61,7 +61,7 @@ public interface OfflineContext extends ResolutionContext {
     }
 
     @Override
-    default boolean hasImageParts(Map<String, String> task, Map<String, String> roles) {
+    default boolean generatesImages() {
         return false;
     }
 

@@ -85,8 +85,9 @@ class DriverBytesIT {
         try (JavaSparkContext spark = SparkSessions.open(
                 "test", "local[2]", Map.of("spark.local.dir", local.toString(), "spark.ui.enabled", "false"))) {
             Watch watch = new Watch(spark, local);
-            RunFolder run = new RunSetup(spark, recipe, "name: tiny\n", line -> {})
-                    .of(new org.apache.hadoop.fs.Path(folder.resolve("run").toUri()));
+            RunFolder run = new RunSetup(spark, recipe, any -> "name: tiny\n", Recipe::engine, line -> {})
+                    .of(new org.apache.hadoop.fs.Path(folder.resolve("run").toUri()))
+                    .folder();
             RunConsole console = new RunConsole(new PrintStream(watch, true, StandardCharsets.UTF_8), Surface.LOG);
             new TunedRun(spark, recipe, run, console, StopSignal.never(), StepListener.NONE).run();
 

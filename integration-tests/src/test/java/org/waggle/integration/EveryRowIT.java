@@ -95,6 +95,58 @@ class EveryRowIT {
         assertThat(prompts(rows(Split.HELD_OUT))).containsExactly("Exam");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "json, split, train, test, train, 40, 20",
+        "csv, Split, Training, TEST, , 40, 20",
+        "parquet, data_split, train, validation, test, 20, 20",
+        "orc, split, train, dev, val, 20, 40"
+    })
+    void rowsThatAColumnMarksAreNeverTrainedOn(
+            String format, String column, String first, String second, String third, int trained, int heldOut)
+            throws IOException {
+        Path path = marked(format, column, first, second, third);
+
+        String shown = data.shown("{path: '%s'}".formatted(path), "sft");
+
+        assertThat(rows(Split.TRAIN))
+                .hasSize(trained)
+                .noneMatch(row -> row.get(1).equals("b"));
+        assertThat(rows(Split.HELD_OUT))
+                .hasSize(heldOut)
+                .noneMatch(row -> row.get(1).equals("a"));
+        assertThat(shown).contains("60 rows:").doesNotContain("unread-columns");
+        assertThat(shown.contains("20 left out as test rows")).isEqualTo(trained + heldOut < 60);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"test, test, ''", "train, train, ''", "train, test, ', held-out: 0.05'"})
+    void marksThatAllRowsShareOrThatAStatedSplitOverridesAreIgnored(String first, String others, String keys)
+            throws IOException {
+        Path path = marked("json", "split", first, others, others);
+
+        data.shown("{path: '%s'%s}".formatted(path, keys), "sft");
+
+        assertThat(rows(Split.HELD_OUT)).hasSizeBetween(1, 9);
+        assertThat(rows(Split.TRAIN)).hasSize(60 - rows(Split.HELD_OUT).size());
+    }
+
+    /** Writes 20 rows for each mark, whose completions are a, b and c. */
+    private Path marked(String format, String column, String... marks) {
+        Path path = folder.resolve("table");
+        List<Row> rows = IntStream.range(0, 60)
+                .mapToObj(i -> RowFactory.create("Question " + i, String.valueOf((char) ('a' + i % 3)), marks[i % 3]))
+                .toList();
+        SharedSpark.session()
+                .createDataFrame(
+                        rows, StructType.fromDDL("prompt string, completion string, %s string".formatted(column)))
+                .write()
+                .format(format)
+                .option("header", true)
+                .save(path.toString());
+        return path;
+    }
+
     @Test
     void aPatternOfOnlyTestFilesIsMeant() throws IOException {
         data.file("a/test.jsonl", "{'prompt':'A','completion':'1'}");

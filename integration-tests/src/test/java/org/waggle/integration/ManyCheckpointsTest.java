@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.util.List;
-import java.util.OptionalInt;
+import java.util.Set;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
 import org.junit.jupiter.api.Test;
@@ -35,7 +35,7 @@ class ManyCheckpointsTest {
         }
         long before = CountedFileSystem.LOOKUPS.get();
 
-        store.prune(CHECKPOINTS, OptionalInt.empty());
+        store.prune(CHECKPOINTS, Set.of());
 
         assertThat(store.list()).hasSize(CHECKPOINTS);
         assertThat(store.latest().orElseThrow().step()).isEqualTo(CHECKPOINTS);

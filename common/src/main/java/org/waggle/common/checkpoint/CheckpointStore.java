@@ -214,14 +214,9 @@ public final class CheckpointStore {
      * Deletes old checkpoints, including uncommitted ones before the newest committed one.
      *
      * @param keepLast number of recent checkpoints to keep, at least 1; recovery checkpoints do not count
-     * @param best step of the best checkpoint, which is also kept
+     * @param lasting further steps to keep, such as the best one
      */
-    public void prune(int keepLast, OptionalInt best) {
-        prune(keepLast, best, Set.of());
-    }
-
-    /** Prunes like {@link #prune(int, OptionalInt)}, but also keeps the steps in {@code lasting}. */
-    public void prune(int keepLast, OptionalInt best, Set<Integer> lasting) {
+    public void prune(int keepLast, Set<Integer> lasting) {
         List<Integer> finished = steps();
         List<Integer> newest = finished.stream()
                 .sorted(Comparator.reverseOrder())
@@ -236,8 +231,7 @@ public final class CheckpointStore {
                     && !finished.isEmpty()
                     && step.getAsInt() < finished.get(finished.size() - 1)
                     && !newest.contains(step.getAsInt())
-                    && !lasting.contains(step.getAsInt())
-                    && !step.equals(best)) {
+                    && !lasting.contains(step.getAsInt())) {
                 remove(status.getPath());
             }
         }

@@ -18,7 +18,9 @@ public enum Choice {
     /** Column mapping of a dataset. */
     COLUMNS("inferred from the column names"),
     /** Which rows of a dataset are held out. */
-    HELD_OUT("a folder's validation split, else its test split, else 0.05"),
+    HELD_OUT("a folder's validation split, else its test split, else marked"),
+    /** Length limit of a dataset's rows. */
+    ROW_LIMIT("1024 if rows are truncated or packed, else 0"),
     /** Prompt format of a model. */
     PROMPTS("chat if the model has a chat template, a diffusion checkpoint's own guidance, else plain"),
     /** Modules that LoRA adapts. */
@@ -58,6 +60,8 @@ public enum Choice {
     /** Peak learning rate. */
     LEARNING_RATE("for 'auto RATE at WIDTH', RATE × (WIDTH / a decoder's hidden size)^1.5, times 10 with LoRA, at most"
             + " 1e-3; RL has 1.5e-6 at 4096, or 1e-3 from random weights"),
+    /** Length of a phase. */
+    STEPS("200, but on a table at least one pass and at most 10, or 20 in RL"),
     /** Evaluators for the held-out set. */
     EVALUATORS("greedy for each reward, if there is a held-out set"),
     /** Metric that selects the best checkpoint. */

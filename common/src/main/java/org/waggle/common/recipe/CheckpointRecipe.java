@@ -22,15 +22,16 @@ public record CheckpointRecipe(
         @Doc(
                 "Also keeps the checkpoint with the best value of this metric among the evaluated steps. Name an evaluation metric without"
                         + " eval/, such as loss or held-out/pass@1,"
-                        + " or a step metric after train/, such as train/reward/mean. Empty disables it.")
+                        + " or a step metric after train/, such as train/reward/mean. Empty leaves it to result, which takes the validation loss.")
         String best,
 
         @Default("auto")
         @Doc("Direction in which that metric improves; auto is lower for loss and train/loss, else higher.")
         Criterion.Better better,
 
-        @Default("last")
-        @Doc("The checkpoint that stands for the run in export, generate, evaluate and the fitted model.")
+        @Default("auto")
+        @Doc("The checkpoint that stands for the run in export, generate, evaluate and the fitted model. With auto, a"
+                + " supervised last phase yields its best checkpoint, and any other its last.")
         Result result,
 
         @Default("0")
@@ -40,6 +41,8 @@ public record CheckpointRecipe(
         implements Serializable {
     /** The checkpoint that is used as a run's result. */
     public enum Result {
+        /** The best checkpoint of the last phase, if that is supervised and evaluates; else the latest. */
+        AUTO,
         /** The latest checkpoint. */
         LAST,
         /** The checkpoint with the best value of the metric {@code checkpoints.best}. */
@@ -54,7 +57,15 @@ public record CheckpointRecipe(
 
     /** Returns the criterion that selects the best checkpoint. */
     public Criterion criterion() {
-        return new Criterion(best, better);
+        return best.isEmpty() && result == Result.AUTO
+                ? new Criterion("loss", Criterion.Better.AUTO)
+                : new Criterion(best, better);
+    }
+
+    /** Returns whether a run that ends with this phase yields its best checkpoint, provided that it evaluates. */
+    public boolean yieldsBestAfter(PhaseRecipe last) {
+        return result == Result.BEST
+                || (result == Result.AUTO && !last.signals().contains(TrainingSignal.REWARDS));
     }
 
     /** Returns a copy that keeps no best checkpoint. */

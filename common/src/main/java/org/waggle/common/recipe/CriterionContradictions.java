@@ -11,12 +11,10 @@ record CriterionContradictions(Recipe recipe) {
     List<String> find() {
         List<String> found = new ArrayList<>();
         CheckpointRecipe checkpoints = recipe.checkpoints();
-        unknown("checkpoints.best", checkpoints.criterion()).ifPresent(found::add);
+        unknown("checkpoints.best", new Criterion(checkpoints.best(), checkpoints.better()))
+                .ifPresent(found::add);
         if (checkpoints.result() == CheckpointRecipe.Result.BEST) {
-            unmeasured(
-                            "checkpoints.result",
-                            checkpoints.criterion(),
-                            recipe.phases().get(recipe.phases().size() - 1))
+            unmeasured("checkpoints.result", checkpoints.criterion(), recipe.lastPhase())
                     .ifPresent(found::add);
         }
         for (PhaseRecipe phase : recipe.phases()) {

@@ -16,7 +16,7 @@ import org.waggle.common.spi.Task;
 
 /** One phase of a run: which model it trains, on what, with which components. */
 public interface PhaseRecipe extends Component {
-    /** The value of {@link #steps} until a run has derived it from {@link #passes}. */
+    /** The value of {@link #steps} until a run has derived it from {@link #passes} or by {@link TableLength}. */
     int BY_PASSES = -1;
 
     /** Name of the phase in metrics and progress. */

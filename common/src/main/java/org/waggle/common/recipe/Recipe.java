@@ -158,7 +158,12 @@ public record Recipe(
 
     /** Returns the name of the run's main model. Others, such as reward models, are trained before it. */
     private String trainedLast() {
-        return phases.get(phases.size() - 1).model();
+        return lastPhase().model();
+    }
+
+    /** Returns the phase that ends the run. */
+    public PhaseRecipe lastPhase() {
+        return phases.get(phases.size() - 1);
     }
 
     /** Returns the named model, resolving a copy to its original; null if there is none. */

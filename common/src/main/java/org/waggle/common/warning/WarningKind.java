@@ -12,7 +12,7 @@ import org.waggle.common.storage.JarText;
 public enum WarningKind {
     // Data
     UNREAD_COLUMNS(
-            "Columns or nested fields that are not read hold text, lists, or values that tell rows apart, such as a split or a weight. Give one a role in `task.columns`, join several with a template such as `prompt: \"{body} {question}\"`, or select rows with SQL. Setting `task.columns` confirms that the others are not needed. In a `waggle.trl` script, move the value into the prompt with `dataset.map`, or remove the column."),
+            "Columns or nested fields that are not read hold text, lists, or values that tell rows apart, such as a weight. Give one a role in `task.columns`, join several with a template such as `prompt: \"{body} {question}\"`, or select rows with SQL. Setting `task.columns` confirms that the others are not needed. In a `waggle.trl` script, move the value into the prompt with `dataset.map`, or remove the column."),
     UNREAD_IMAGES(
             "The model reads images, and the data have a column of them that has no role, so the model answers without seeing them. Add `prompt_images: COLUMN` to `task.columns`. Web addresses are not downloaded, so store the files or their paths."),
     UNREAD_MESSAGE_KEYS(
@@ -26,7 +26,7 @@ public enum WarningKind {
     PROMPTS_ALSO_HELD_OUT(
             "Most training rows are dropped because the held-out set has their prompt. If the rows differ in what the reward reads, keep them with `task.preprocessing: trl`."),
     MANY_UNUSABLE_ROWS(
-            "Rows that are invalid, too long, or without a token to train on are dropped, and there is more than one for 20 training rows. The data's summary gives the reasons. Correct the rows, or raise `task.max-tokens`."),
+            "Rows that are invalid, too long, or without a token to train on are dropped, and there is more than one for 20 training rows. The data's summary gives the reasons. Correct the rows, or raise `task.max-tokens` if you have set it."),
     MANY_EMPTY_COMPLETIONS(
             "Rows with an empty completion are dropped, and there is more than one for 20 training rows. Check which column `task.columns` takes as the completion."),
     UNAPPLIED_ATTENTION_MASK(
@@ -90,7 +90,7 @@ public enum WarningKind {
     UNUSED_TENSORS(
             "A weights file has tensors that the model does not use, such as another head or a vision encoder's adapter. They are neither loaded nor exported. If you need them, check that `config.json` belongs to these weights."),
     IGNORED_GENERATION_SETTINGS(
-            "The model's `generation_config.json` has settings that Waggle does not apply, so its completions can differ from those of transformers. Add `stop_strings` to `stop`; the others have no equivalent. See [generation settings](../guides/models.md#generation-settings)."),
+            "The model's `generation_config.json` has settings that Waggle does not apply here, so its completions can differ from those of transformers. Add `stop_strings` to `stop`. Only inference applies `repetition_penalty` and suppressed tokens; the others have no equivalent. See [generation settings](../guides/models.md#generation-settings)."),
     INCOMPLETE_CACHED_MODEL(
             "The Hugging Face cache lacks, or may lack, small files of the model, such as its chat template or stop tokens, and the Hub cannot be reached. Run the command in the message with network access."),
     CUSTOM_MODEL_CODE(
@@ -192,7 +192,7 @@ public enum WarningKind {
 
     // Recipes, hardware and storage
     NO_UPDATE(
-            "A training phase did not change the model: it selected no completion, or its gradient or learning rate was always 0. Look at the rewards in the report, and at the warm-up of a short run."),
+            "A training phase did not change the model: it selected no completion, or its gradient or learning rate was always 0. Look at the rewards in the report, and at the warm-up of a short run. If no phase made an update in five or more steps, the run fails at its end, unless it allows this warning or belongs to a series."),
     GUIDED_SAMPLING(
             "The sampler selects or steers completions, so the policy gradient is biased. Use the plain sampler, or a method that imitates the completions, such as RAFT."),
     REWARD_SKIPPED(

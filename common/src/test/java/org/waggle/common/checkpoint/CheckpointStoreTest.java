@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalInt;
+import java.util.Set;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
 import org.junit.jupiter.api.BeforeEach;
@@ -207,7 +207,7 @@ class CheckpointStoreTest {
         store.begin(35);
         store.begin(60);
 
-        store.prune(2, OptionalInt.of(20));
+        store.prune(2, Set.of(20));
 
         assertThat(local.toFile().list())
                 .containsExactlyInAnyOrder("step-000020", "step-000040", "step-000050", "step-000060");
@@ -217,17 +217,17 @@ class CheckpointStoreTest {
     void aRecoveryCheckpointDisplacesNoOtherAndLastsUntilTheNext() {
         store.commit(save(3).forRecovery());
         store.commit(save(6).forRecovery());
-        store.prune(2, OptionalInt.empty());
+        store.prune(2, Set.of());
         assertThat(store.list()).extracting(Manifest::step).containsExactly(6);
 
         save(10);
         save(20);
         store.commit(save(23).forRecovery());
-        store.prune(2, OptionalInt.empty());
+        store.prune(2, Set.of());
         assertThat(store.list()).extracting(Manifest::step).containsExactly(10, 20, 23);
 
         save(30);
-        store.prune(2, OptionalInt.empty());
+        store.prune(2, Set.of());
         assertThat(store.list()).extracting(Manifest::step).containsExactly(20, 30);
     }
 

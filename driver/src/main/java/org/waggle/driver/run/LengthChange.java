@@ -35,7 +35,7 @@ record LengthChange(Storage storage, RunFolder folder) {
     }
 
     private void validate(PhaseRecipe before, Recipe resumed) {
-        PhaseRecipe last = resumed.phases().get(resumed.phases().size() - 1);
+        PhaseRecipe last = resumed.lastPhase();
         CheckpointStore store = new CheckpointStore(storage, folder.checkpoints());
         Lengths lengths = Lengths.of(store);
         if (!before.name().equals(last.name())) {

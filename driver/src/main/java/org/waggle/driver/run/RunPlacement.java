@@ -5,6 +5,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 import org.apache.spark.api.java.JavaSparkContext;
+import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.data.Records;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
@@ -12,6 +14,7 @@ import org.waggle.driver.observe.progress.RunConsole;
 import org.waggle.driver.run.memory.MemoryCheck;
 import org.waggle.driver.run.memory.MemoryReport;
 import org.waggle.driver.run.memory.PlacedRun;
+import org.waggle.driver.run.memory.RowLengths;
 import org.waggle.driver.run.memory.StateRoom;
 import org.waggle.driver.run.memory.estimate.RunMemory;
 import org.waggle.driver.run.memory.inference.ScoringRoom;
@@ -40,11 +43,12 @@ record RunPlacement(Recipe recipe, Optional<PlacedRun> placed, Runnable awaitExe
      *
      * @throws RunException if the weights do not fit the GPU
      */
-    static RunPlacement of(JavaSparkContext spark, Recipe recipe, RunConsole console, StopSignal stop) {
+    static RunPlacement of(
+            JavaSparkContext spark, Recipe recipe, RunFolder folder, RunConsole console, StopSignal stop) {
         Storage storage = HadoopSettings.storage(spark);
         RunMemory memory;
         try {
-            memory = RunMemory.of(recipe, storage);
+            memory = RunMemory.of(RowLengths.of(recipe, storage, folder).planned(), storage);
         } catch (RunException e) {
             // A run can resume without the files of its finished phases. If it needs them, it fails when it reads them.
             return new RunPlacement(recipe);
@@ -54,7 +58,8 @@ record RunPlacement(Recipe recipe, Optional<PlacedRun> placed, Runnable awaitExe
         StateRoom room = new StateRoom(placed, new RunningCluster(spark, console, stop::check));
         room.await();
         new MemoryReport(placed.recounted(spark)).atStart(console);
-        return new RunPlacement(placed.recipe(), Optional.of(placed), room::await);
+        return new RunPlacement(
+                Records.with(recipe, "engine", placed.recipe().engine()), Optional.of(placed), room::await);
     }
 
     /** Runs work whose tasks know how much GPU memory the plan leaves to LLM judges. */

@@ -2,6 +2,7 @@ package org.waggle.driver.run;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 import org.apache.hadoop.fs.Path;
@@ -10,6 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.recipe.Components;
+import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Component;
@@ -30,6 +32,8 @@ import org.waggle.driver.run.input.StoredCode;
 import org.waggle.driver.run.input.StoredPaths;
 import org.waggle.driver.run.memory.MemoryCheck;
 import org.waggle.driver.run.memory.PlacedRun;
+import org.waggle.driver.run.memory.RowLengths;
+import org.waggle.driver.run.memory.RowRoom;
 import org.waggle.driver.run.memory.estimate.ImagePlan;
 import org.waggle.driver.run.memory.estimate.RunMemory;
 import org.waggle.driver.run.preflight.CodeCheck;
@@ -46,26 +50,35 @@ import org.waggle.executor.model.policy.ModelSpec;
 /**
  * Creates the folder of a new run. The recipe is written last, so a failed start leaves no run behind.
  *
- * @param yaml the recipe as text
+ * @param writer gives the text of the recipe to store
+ * @param engine chooses the automatic engine settings again, if the rows turn out to be long
  * @param log receives only the progress of long preparation, since the run describes its data when it starts
  */
-public record RunSetup(JavaSparkContext spark, Recipe recipe, String yaml, Log log) {
+public record RunSetup(
+        JavaSparkContext spark,
+        Recipe recipe,
+        Function<Recipe, String> writer,
+        Function<Recipe, EngineRecipe> engine,
+        Log log) {
     private static final Logger LOG = LoggerFactory.getLogger(RunSetup.class);
 
+    /** A new run's folder, and the recipe that it stores. */
+    public record Created(RunFolder folder, Recipe recipe) {}
+
     /** Creates a run that uses all of its task's files. */
-    public RunFolder of(Path root) {
+    public Created of(Path root) {
         return of(root, folder -> 0L, 0).orElseThrow();
     }
 
     /** Creates a run on newly arrived data, or returns empty if there are fewer than {@code minProblems} problems. */
-    public Optional<RunFolder> of(Path root, DataIncrement increment, int minProblems) {
+    public Optional<Created> of(Path root, DataIncrement increment, int minProblems) {
         ModelSpec model =
                 Models.ofNodes(recipe, HadoopSettings.storage(spark)).get(0).spec();
         return of(root, folder -> Datasets.arrived(spark, recipe, model, folder.data(), increment, log), minProblems);
     }
 
     /** {@code data} writes the run's data before the recipe's datasets are opened, and counts the problems. */
-    private Optional<RunFolder> of(Path root, ToLongFunction<RunFolder> data, int minProblems) {
+    private Optional<Created> of(Path root, ToLongFunction<RunFolder> data, int minProblems) {
         Storage storage = HadoopSettings.storage(spark);
         Components.all(recipe, Component.class).forEach(Component::checkSetup);
         Recipe prepared = new ClusterResources(spark).prepare(recipe);
@@ -76,7 +89,7 @@ public record RunSetup(JavaSparkContext spark, Recipe recipe, String yaml, Log l
         RunFolder folder = RunFolder.create(storage, root);
         new RunResources(spark, folder).requireFolders(recipe);
         deleteData(storage, folder);
-        if (!new RunSetup(spark, prepared, yaml, log)
+        if (!new RunSetup(spark, prepared, writer, engine, log)
                 .isMade(storage, folder, () -> data.applyAsLong(folder), minProblems)) {
             return Optional.empty();
         }
@@ -84,8 +97,16 @@ public record RunSetup(JavaSparkContext spark, Recipe recipe, String yaml, Log l
         new StoredPaths(storage, folder).store(recipe);
         new StoredCode(storage, folder).store(recipe);
         ModelMigration.markNewRun(recipe, storage, folder);
-        folder.writeRecipe(storage, yaml);
-        return Optional.of(folder);
+        Recipe fitted = room(storage, folder).fitted();
+        folder.writeRecipe(storage, writer.apply(fitted));
+        return Optional.of(new Created(folder, fitted));
+    }
+
+    private RowRoom room(Storage storage, RunFolder folder) {
+        return new RowRoom(
+                RowLengths.of(recipe, storage, folder),
+                engine,
+                each -> PlacedRun.on(spark, RunMemory.of(each, storage)));
     }
 
     private boolean isMade(Storage storage, RunFolder folder, LongSupplier problems, int minProblems) {
@@ -104,6 +125,7 @@ public record RunSetup(JavaSparkContext spark, Recipe recipe, String yaml, Log l
             ReferenceCheck.prepare(opened, storage, folder);
             checkLaterData(storage);
             RowCounts.of(spark, recipe, folder, Lengths.NONE, log);
+            room(storage, folder).require();
             return true;
         } catch (RuntimeException e) {
             deleteData(storage, folder);

@@ -155,7 +155,7 @@ public final class TrainingRun {
         try {
             console.open(storage, folder);
             recipe = new RunResources(spark, folder).prepare(recipe, Lengths.of(store), ended(store));
-            placement = RunPlacement.of(spark, recipe, console, stop);
+            placement = RunPlacement.of(spark, recipe, folder, console, stop);
 
             Finished finished =
                     placement.during(spark, () -> recovery.run(() -> attempt(lease, store, start, trackers)));
@@ -219,7 +219,8 @@ public final class TrainingRun {
 
     private Finished attemptParts(Lease lease, CheckpointStore store, Instant start, Trackers trackers) {
         List<RunPart> parts = RunPart.of(recipe, store::folder, new StoredRun(storage, folder)::canEndPartAt);
-        Set<Integer> lasting = parts.stream().map(RunPart::to).collect(Collectors.toSet());
+        Set<Integer> lasting =
+                parts.stream().flatMapToInt(RunPart::lastingSteps).boxed().collect(Collectors.toSet());
         // A failed attempt may have left the stop signal deferred for work that is now abandoned.
         stop.release();
         code = new Rescoring(recipe, lengths, storage, folder, console, this::session).run(parts);
@@ -259,6 +260,9 @@ public final class TrainingRun {
                     .ifPresent(share -> console.note(share.text()));
             Reports.write(storage, folder, lines);
             console.enforce(recipe.warnings().onceBegun());
+            if (!folder.isTrial()) {
+                MissingUpdates.require(recipe, lines);
+            }
             String summary = folder.isTrial() ? "" : summary(session, checkpoints, store, lines, start, trackers);
             return new Finished(summary, lines);
         }

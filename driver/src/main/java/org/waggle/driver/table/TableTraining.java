@@ -173,9 +173,14 @@ public record TableTraining(String recipe, List<String> overrides, String run, S
         if (context.isLocal()) {
             new MemoryCheck(PlacedRun.on(context, RunMemory.of(read, storage))).requireHeap();
         }
-        RunFolder folder =
-                new RunSetup(context, read, new RecipeWriter(recipes.components()).write(read), console).of(root);
-        return new TunedRun(context, read, folder, console, stop, listener);
+        RunSetup.Created created = new RunSetup(
+                        context,
+                        read,
+                        new RecipeWriter(recipes.components())::write,
+                        recipes.context()::refitted,
+                        console)
+                .of(root);
+        return new TunedRun(context, created.recipe(), created.folder(), console, stop, listener);
     }
 
     /** Makes the memory checks of this class and of {@link RunSetup}, in their order. */

@@ -9,6 +9,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.warning.Warning;
 import org.waggle.driver.observe.metrics.MetricsLine;
@@ -94,8 +95,9 @@ class RewardHintsTest {
     }
 
     private static Hints hints(String reward, String... overrides) {
-        return Hints.of(new RecipeReader(ShippedRecipe.REGISTRY, new ShippedRecipe("my.yaml"))
-                .read("my.yaml", RECIPE.formatted(reward), List.of(overrides)));
+        Recipe recipe = new RecipeReader(ShippedRecipe.REGISTRY, new ShippedRecipe("my.yaml"))
+                .read("my.yaml", RECIPE.formatted(reward), List.of(overrides));
+        return Hints.of(recipe, recipe);
     }
 
     private static Map<String, Double> scores(double mean, double spread, double composed) {

@@ -8,8 +8,8 @@ import org.waggle.common.storage.Json;
 /** The JSON files of runs, series and submissions, each with the values of the fields that a release did not write. */
 public enum StoredJson {
     /** The manifest of a dataset's snapshot. */
-    SNAPSHOT(
-            "{'dropped': [], 'absent': {}, 'summary': [], 'source_columns': {'names': [], 'typed': []}, 'warnings': []}"),
+    SNAPSHOT("{'dropped': [], 'absent': {}, 'summary': [], 'source_columns': {'names': [], 'typed': []},"
+            + " 'warnings': [], 'longest_tokens': 0}"),
     /** A server's record of a run. */
     SUBMISSION("{'changed': 0, 'generation': 1, 'labels': {'owner': '', 'tags': [], 'priority': 0}}"),
     /** The outcome of a run of a series. */

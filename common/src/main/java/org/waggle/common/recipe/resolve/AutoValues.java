@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.waggle.common.data.Split;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.message.Term;
@@ -29,6 +30,7 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
     private static final int CORES_PER_LANE = 8;
     private static final long PARAMETERS_PER_SHARD = 16_000_000;
     private static final double HELD_OUT_SHARE = 0.05;
+    private static final int CUT_TOKENS = 1024;
 
     /** Returns the key's resolved value, or empty if the user must set it. */
     Optional<YamlNode> of(Undecided key) {
@@ -41,6 +43,7 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
             case FORMAT -> path(key).map(path -> plain(dataContext().format(path), key));
             case COLUMNS -> columns(key);
             case HELD_OUT -> Optional.of(heldOut(key));
+            case ROW_LIMIT -> Optional.of(plain(isCutToLength(key.record()) ? CUT_TOKENS : 0, key));
             case PROMPTS -> path(key).map(path -> prompts(path, key));
             case LORA_TARGETS -> loraTargets(key, training.argument().orElse("all-linear"));
             case LANES -> Optional.of(plain(cluster().executors() * lanesPerExecutor(), key));
@@ -61,6 +64,7 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
             case REFERENCE -> Optional.of(plain(training.reference(), key));
             case CORRECTION -> Optional.of(training.needsCorrection() ? truncated(key) : plain("none", key));
             case LEARNING_RATE -> Optional.of(plain(training.learningRate(), key));
+            case STEPS -> Optional.of(plain(training.steps(), key));
             case EVALUATORS -> Optional.of(evaluators(key));
             case BEST -> Optional.of(text(best(), key));
         };
@@ -148,11 +152,16 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
             boolean isTiny = path(key).stream()
                     .flatMapToLong(path -> context.rows(path, siblingValue("format", key)).stream())
                     .anyMatch(rows -> rows * HELD_OUT_SHARE < 1);
-            return plain(isTiny ? "0" : HELD_OUT_SHARE, key);
+            return plain(isTiny ? "0" : "marked", key);
         }
         YamlNode.Mapping files = ShortForms.map("type", plain("files", key));
         files.values().put("path", text(folder.get(), key));
         return files;
+    }
+
+    private static boolean isCutToLength(YamlNode task) {
+        return Stream.of("truncate", "preprocessing.packing", "preprocessing.held-out-packing")
+                .anyMatch(path -> !YamlPath.text(task, path).matches("(none)?"));
     }
 
     private Map<String, String> columnsOfRows(String sql, Undecided key) {

@@ -42,6 +42,9 @@ record ImpliedDefaults(AutoValues recipe, SettingOverrides settings) {
     private void adjust(YamlNode phase) {
         if (isPositive(phase, "passes")) {
             replaceDefault(phase, "steps", String.valueOf(PhaseRecipe.BY_PASSES));
+        } else if (YamlPath.text(phase, "steps").equals(String.valueOf(PhaseRecipe.BY_PASSES))) {
+            // The phase may have 10 steps or 100,000, and needs evaluations to choose its best checkpoint from.
+            replaceDefault(phase, "evaluate-every", "0.1");
         }
         // In transformers, the schedule with a warmup is constant_with_warmup.
         if (settings.of(Setting.SCHEDULE)
@@ -63,7 +66,7 @@ record ImpliedDefaults(AutoValues recipe, SettingOverrides settings) {
                 .applyTo(node, true);
     }
 
-    private static boolean isPositive(YamlNode node, String path) {
+    static boolean isPositive(YamlNode node, String path) {
         return YamlPath.at(node, path)
                 .filter(value -> (Double) ScalarReader.read(double.class, value, path) > 0)
                 .isPresent();

@@ -147,7 +147,6 @@ record RecipeDefaults(RecipeSchema schema, RecordReader records, ResolutionConte
             }
             next.record().values().put(next.key(), keys.filled(next.type(), decided.get(), next.path()));
         }
-        ImageLengths.adjust(filled, path, context, choices.dataContext());
         return filled;
     }
 

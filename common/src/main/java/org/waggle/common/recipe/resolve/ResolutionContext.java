@@ -101,13 +101,8 @@ public interface ResolutionContext {
     /** Infers the role-to-column mapping of a query over a run's rollouts. */
     Map<String, String> columnsOfSamples(String sql);
 
-    /**
-     * Whether a model reads images, and the first rows of a task's files or table have some in their messages.
-     *
-     * @param task the task's scalar keys
-     * @param roles the column of each role
-     */
-    boolean hasImageParts(Map<String, String> task, Map<String, String> roles);
+    /** Whether one of the models of {@link #forModels} generates images. */
+    boolean generatesImages();
 
     /** Returns the engine settings, with those in {@code open} changed until the run fits in GPU memory. */
     EngineRecipe fitted(Recipe recipe, Set<Choice> open);

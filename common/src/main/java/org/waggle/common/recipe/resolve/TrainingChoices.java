@@ -8,6 +8,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.waggle.common.data.Choice;
 import org.waggle.common.recipe.Components;
+import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.common.recipe.TableLength;
 import org.waggle.common.recipe.resolve.DefaultKeys.Undecided;
 import org.waggle.common.recipe.yaml.YamlNode;
 import org.waggle.common.spi.AdvantageEstimator;
@@ -113,6 +115,19 @@ record TrainingChoices(AutoValues recipe, Undecided key) {
         return recipe.node(path)
                 .filter(node -> recipe.records().read(int.class, node, path).equals(1))
                 .isPresent();
+    }
+
+    /**
+     * Leaves the steps open if the phase's rows decide them. They do not for a diffusion model, which learns from a few
+     * images for hundreds of passes, or in an exchange, which decides how many problems a node takes.
+     */
+    int steps() {
+        String task = isType(phase() + ".task", "recipe") ? "task" : phase() + ".task";
+        boolean followsTable = (isType(task, "dataset") || isType(task, "table"))
+                && isType("exchange", "none")
+                && !recipe.dataContext().generatesImages();
+        boolean hasPasses = ImpliedDefaults.isPositive(key.record(), "passes");
+        return followsTable || hasPasses ? PhaseRecipe.BY_PASSES : TableLength.USUAL_STEPS;
     }
 
     String klCoefficient() {

@@ -4,6 +4,7 @@
 # AbsentKeysTest fails until the row exists.
 old-values:
   advantage.gae.normalized-returns: false
+  checkpoint.result: last
   engine.state-replicas: "2"
   environment.gym.workers: 1
   environment.mcp.server-failures: none

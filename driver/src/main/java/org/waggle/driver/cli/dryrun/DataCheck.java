@@ -21,6 +21,7 @@ import org.waggle.driver.dataset.tables.ReferenceCheck;
 import org.waggle.driver.dataset.tables.TableSnapshots;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.run.input.RowCounts;
+import org.waggle.driver.run.memory.RowLengths;
 import org.waggle.driver.run.memory.estimate.ImagePlan;
 import org.waggle.driver.run.preflight.EnvironmentCheck;
 import org.waggle.driver.run.preflight.RecipeWarnings;
@@ -69,7 +70,7 @@ public record DataCheck(LazySpark spark, Storage storage, Log log, Extent extent
         RowSample sample = RowSample.ALL;
         if (DerivedTask.source(recipe.task()) instanceof RowTask) {
             ModelSpec first = models.get(0).spec();
-            Path folder = spark.folder("task");
+            Path folder = folder("");
             sample = sampled(bound.task(), first, RequiredColumns.of(bound), folder, log);
             opened = Datasets.opened(spark.context(), bound, first, folder, log);
             new ImagePlan(opened, storage).require();
@@ -90,6 +91,16 @@ public record DataCheck(LazySpark spark, Storage storage, Log log, Extent extent
         }
         RecipeWarnings.report(opened, models, log);
         return all;
+    }
+
+    /** Returns the lengths of the rows that {@link #read} has seen. */
+    public RowLengths lengths(Recipe recipe) {
+        return RowLengths.of(recipe, storage, this::folder);
+    }
+
+    /** Takes the name of the phase that has the dataset, which is empty for the recipe's. */
+    private Path folder(String phase) {
+        return spark.folder(phase.isEmpty() ? "task" : "phase-" + phase);
     }
 
     private RowSample sampled(Task task, @Nullable ModelSpec model, RequiredColumns required, Path folder, Log shown) {
@@ -144,7 +155,7 @@ public record DataCheck(LazySpark spark, Storage storage, Log log, Extent extent
         if (!(source instanceof RowTask) || source instanceof Query) {
             return new Opened(phase.task(), RowSample.ALL);
         }
-        Path folder = spark.folder("phase-" + phase.name());
+        Path folder = folder(phase.name());
         RequiredColumns required = RequiredColumns.of(recipe, phase);
         RowSample sample = sampled(phase.task(), model, required, folder, log);
         Task task = Datasets.opened(spark.context(), phase.task(), model, required, folder, log);

@@ -152,12 +152,17 @@ public final class RunPlan {
         return "phase         %s: %s of %,d problems%s and %d updates"
                 .formatted(
                         phase.name(),
-                        phase.steps() == PhaseRecipe.BY_PASSES
-                                ? phase.passes() + " passes in steps"
-                                : "%,d steps".formatted(phase.steps()),
+                        length(phase),
                         phase.problemsPerStep(),
                         completions(phase),
                         phase.updatesPerStep());
+    }
+
+    private static String length(PhaseRecipe phase) {
+        if (phase.steps() != PhaseRecipe.BY_PASSES) {
+            return "%,d steps".formatted(phase.steps());
+        }
+        return phase.passes() > 0 ? phase.passes() + " passes in steps" : "the length above, in steps";
     }
 
     private static String completions(PhaseRecipe phase) {

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.apache.spark.api.java.JavaSparkContext;
+import org.waggle.common.data.Records;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.failure.Secrets;
 import org.waggle.common.recipe.Recipe;
@@ -22,6 +23,8 @@ import org.waggle.driver.observe.progress.StrictWarnings;
 import org.waggle.driver.run.memory.MemoryCheck;
 import org.waggle.driver.run.memory.MemoryReport;
 import org.waggle.driver.run.memory.PlacedRun;
+import org.waggle.driver.run.memory.RowLengths;
+import org.waggle.driver.run.memory.RowRoom;
 import org.waggle.driver.run.memory.estimate.RunMemory;
 import org.waggle.driver.run.resolve.LazySpark;
 import org.waggle.driver.run.resolve.RunResolutionContext;
@@ -43,12 +46,11 @@ record TrainingCheck(RecipeOptions recipes, SparkOptions spark, Launcher.CheckOp
         RunResolutionContext resolution = spark.resolutionContext();
         Storage storage = resolution.storage();
         Recipe read;
-        PlacedRun placed;
         String machines;
+        RowRoom room;
         try (LazySpark cluster = new LazySpark(() -> session(log), log)) {
             read = new TrainingRecipes(resolution.scanningWith(cluster.scans()), log::warn)
                     .readIfItFits(text.name(), text.text(), overrides, run -> requireMemory(placed(run)));
-            placed = placed(RunMemory.of(read, storage));
             RunPlan.warnOfModels(read, storage, log);
             machines = RunPlan.hardwareChecks(read, storage, spark.conf(), log) + RunPlan.servers(read, log);
             if (!spark.isLocal() && ConfiguredCluster.statesExecutors(spark.conf())) {
@@ -56,16 +58,25 @@ record TrainingCheck(RecipeOptions recipes, SparkOptions spark, Launcher.CheckOp
                         .hint()
                         .ifPresent(log::warn);
             }
-            tryData(cluster, read, storage, log);
+            room = new RowRoom(
+                    tryData(cluster, read, storage, log),
+                    resolution::refitted,
+                    each -> placed(RunMemory.of(each, storage)));
         }
+        Recipe fitted = room.fitted();
+        PlacedRun placed =
+                placed(RunMemory.of(Records.with(room.lengths().planned(), "engine", fitted.engine()), storage));
         List<String> memory = new MemoryReport(placed).verdict(log);
         log.printWarnings();
         memory.forEach(log);
         System.out.println();
-        printRedacted(read, log);
+        printRedacted(fitted, log);
         System.out.print(Secrets.redact(resolution.decisions() + RunPlan.of(placed, storage)) + machines);
         // Last, so that a cluster's recipe and data can be validated on any machine.
         requireMemory(placed);
+        if (describesThisMachine()) {
+            room.require();
+        }
         StrictWarnings.require(read.warnings(), log.warnings());
     }
 
@@ -93,17 +104,23 @@ record TrainingCheck(RecipeOptions recipes, SparkOptions spark, Launcher.CheckOp
         if (!GpuSize.isAssumed(spark.conf())) {
             memory.requireGpu();
         }
-        // A configured GPU size may describe another machine.
-        if (spark.isLocal() && !spark.conf().contains(GpuSize.SETTING)) {
+        if (describesThisMachine()) {
             memory.requireMachine();
         }
     }
 
-    private void tryData(LazySpark cluster, Recipe read, Storage storage, CheckLog log) {
+    /** A configured GPU size may describe another machine. */
+    private boolean describesThisMachine() {
+        return spark.isLocal() && !spark.conf().contains(GpuSize.SETTING);
+    }
+
+    private RowLengths tryData(LazySpark cluster, Recipe read, Storage storage, CheckLog log) {
         try {
-            List<PhaseExamples> phases = new DataCheck(cluster, storage, log, options.extent()).read(read);
+            DataCheck data = new DataCheck(cluster, storage, log, options.extent());
+            List<PhaseExamples> phases = data.read(read);
             write(phases);
             new TrialEpisodes(options.episodes(), storage, log).play(read, phases);
+            return data.lengths(read);
         } catch (RunException e) {
             // They may explain the failure.
             if (!log.warnings().isEmpty()) {

@@ -9,6 +9,7 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.checkpoint.Lease;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.checkpoint.StoredRun;
+import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.RawRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.resolve.AttemptKeys;
@@ -41,7 +42,7 @@ final class TrainingLauncher implements Launcher<Recipe> {
     private final SparkOptions spark;
     private final Storage storage;
     private final RunConsole console = Launcher.console();
-    private boolean hasCreatedRun;
+    private Optional<Recipe> created = Optional.empty();
 
     TrainingLauncher(RecipeOptions recipes, SparkOptions spark) {
         this.recipes = recipes;
@@ -94,10 +95,10 @@ final class TrainingLauncher implements Launcher<Recipe> {
 
     @Override
     public String run(JavaSparkContext context, Recipe recipe, RunFolder folder, StopSignal stop, Lease lease) {
-        if (!hasCreatedRun) {
+        if (created.isEmpty()) {
             new ChangedInputs(context, folder).report(recipe, console);
         }
-        return new TunedRun(context, recipe, folder, console, stop, StepListener.NONE)
+        return new TunedRun(context, created.orElse(recipe), folder, console, stop, StepListener.NONE)
                 .run(lease)
                 .summary();
     }
@@ -128,6 +129,7 @@ final class TrainingLauncher implements Launcher<Recipe> {
         private final RecipeText text;
         private final PartOptions parts;
         private final RawRecipe given;
+        private Function<Recipe, EngineRecipe> engine = Recipe::engine;
 
         TrainingRequest(RecipeText text, PartOptions parts) {
             this.text = text;
@@ -147,7 +149,9 @@ final class TrainingLauncher implements Launcher<Recipe> {
 
         @Override
         public Recipe resolve(LazySpark cluster) {
-            return reader(spark.resolutionContext(cluster))
+            RunResolutionContext resolution = spark.resolutionContext(cluster);
+            engine = resolution::refitted;
+            return reader(resolution)
                     .readIfItFits(
                             text.name(),
                             text.text(),
@@ -188,8 +192,9 @@ final class TrainingLauncher implements Launcher<Recipe> {
 
         @Override
         public void create(JavaSparkContext context, Recipe recipe, RunFolder folder) {
-            new RunSetup(context, recipe, recipes.write(recipe), console).of(folder.root());
-            hasCreatedRun = true;
+            created = Optional.of(new RunSetup(context, recipe, recipes::write, engine, console)
+                    .of(folder.root())
+                    .recipe());
             RecipeSecrets.store(HadoopSettings.storage(context), folder.rawRecipe(), given.text());
         }
     }

@@ -29,16 +29,6 @@ public record FirstRows(Storage storage, DataFormat format, FileStatus file) {
         return schema;
     }
 
-    /** Whether a row passes a test. Of Parquet, only a sample of the types is tested. */
-    public boolean anyMatch(Predicate<JsonNode> test) {
-        if (format == DataFormat.PARQUET) {
-            return test.test(schema().samples());
-        }
-        List<Boolean> results = new ArrayList<>();
-        read(column -> true, row -> results.add(test.test(row)));
-        return results.contains(true);
-    }
-
     /** Returns the values of a top-level column that are named like image files. */
     public List<String> imagePaths(String column) {
         // Other columns of Parquet files may hold the images themselves.

@@ -13,11 +13,11 @@ import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Encoders;
 import org.apache.spark.sql.Row;
 import org.apache.spark.storage.StorageLevel;
-import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.format.Fingerprint;
 import org.waggle.driver.dataset.reader.ReadFailure;
 import org.waggle.driver.dataset.reader.SmallBatches;
 import org.waggle.driver.dataset.source.DataOrigin;
+import org.waggle.driver.dataset.validation.RowSplit;
 import org.waggle.driver.dataset.validation.RowStatus;
 import org.waggle.driver.dataset.validation.ValidatedRows;
 import org.waggle.executor.prompt.task.HeldOut;
@@ -32,24 +32,26 @@ import org.waggle.executor.prompt.task.HeldOut;
 record HeldOutCutoff(Snapshot snapshot, DataOrigin trained) {
     private static final String HASH = "value";
 
-    /** Returns the cutoff that is known before any row is read. A sample gets its proportion of a count. */
-    static double initial(HeldOut heldOut, RowSample sample) {
-        if (heldOut instanceof HeldOut.Count held && !sample.isAll()) {
-            return (double) held.count() / sample.total();
+    /** Returns the split that is known before any row is read. A sample gets its proportion of a count. */
+    static RowSplit initial(HeldOut heldOut, RowSample sample) {
+        if (heldOut instanceof HeldOut.Marked) {
+            return new RowSplit(HeldOut.Marked.OTHERWISE.share(), RowSplit.Marks.COUNTED);
         }
-        return heldOut instanceof HeldOut.Share held ? held.share() : 0;
+        if (heldOut instanceof HeldOut.Count held && !sample.isAll()) {
+            return new RowSplit((double) held.count() / sample.total(), RowSplit.Marks.IGNORED);
+        }
+        return new RowSplit(heldOut instanceof HeldOut.Share held ? held.share() : 0, RowSplit.Marks.IGNORED);
+    }
+
+    private Snapshot splitAt(double cutoff) {
+        return snapshot.splitBy(snapshot.split().at(cutoff));
     }
 
     /** Writes the rows of a whole dataset, and writes them again if its fraction held out none by chance. */
     SnapshotManifest writeAll(Path folder) {
         SnapshotManifest first = write(folder, List.of());
         OptionalDouble raised = ofEmptySplit(first);
-        if (raised.isEmpty()) {
-            return first;
-        }
-        Storage storage = snapshot.storage();
-        first.parts().forEach(part -> storage.delete(new Path(folder, part.file())));
-        return snapshot.splitAt(raised.getAsDouble()).writeData(folder, trained, List.of());
+        return raised.isEmpty() ? first : splitAt(raised.getAsDouble()).replace(first, folder, trained, List.of());
     }
 
     /**
@@ -59,7 +61,7 @@ record HeldOutCutoff(Snapshot snapshot, DataOrigin trained) {
      */
     SnapshotManifest write(Path folder, List<String> before) {
         Snapshot writer = snapshot.settings().heldOut() instanceof HeldOut.Count held && before.isEmpty()
-                ? snapshot.splitAt(withHashes(hashes -> above(hashes, held.count())))
+                ? splitAt(withHashes(hashes -> above(hashes, held.count())))
                 : snapshot;
         return writer.writeData(folder, trained, before);
     }
@@ -69,7 +71,7 @@ record HeldOutCutoff(Snapshot snapshot, DataOrigin trained) {
      * that fraction of the prompts, rounded up, and leaves at least one to train on.
      */
     private OptionalDouble ofEmptySplit(SnapshotManifest written) {
-        double share = snapshot.cutoff();
+        double share = snapshot.split().cutoff();
         if (written.counts().containsKey(RowStatus.HELD_OUT)
                 || written.counts().getOrDefault(RowStatus.TRAIN, 0L) * share < 1) {
             return OptionalDouble.empty();

@@ -47,7 +47,7 @@ public record SampleSnapshot(Snapshot whole) {
         if (!manifest.hasTrainingExamples()) {
             return "usable training row";
         }
-        if (sampled.cutoff() > 0 && !manifest.counts().containsKey(RowStatus.HELD_OUT)) {
+        if (sampled.split().cutoff() > 0 && !manifest.counts().containsKey(RowStatus.HELD_OUT)) {
             return "held-out row";
         }
         return sampled.unseenColumns(manifest).stream()

@@ -40,6 +40,7 @@ import org.waggle.driver.dataset.validation.MisspeltColumns;
 import org.waggle.driver.dataset.validation.ObservedSchema;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.dataset.validation.RowContent;
+import org.waggle.driver.dataset.validation.RowSplit;
 import org.waggle.driver.dataset.validation.RowStatus;
 import org.waggle.driver.dataset.validation.RowValidator;
 import org.waggle.driver.dataset.validation.ValidatedRows;
@@ -64,7 +65,7 @@ import org.waggle.executor.rollout.inference.SavedLimits;
  * @param required the recipe's requirements on rows
  * @param observed collects the columns of the rows
  * @param sample the training rows to read; if it leaves some out, large held-out sets are sampled too
- * @param cutoff the {@link HeldOutCutoff cutoff} that splits the training data
+ * @param split divides the training data
  */
 public record Snapshot(
         JavaSparkContext spark,
@@ -73,7 +74,7 @@ public record Snapshot(
         RequiredColumns required,
         ObservedSchema observed,
         RowSample sample,
-        double cutoff) {
+        RowSplit split) {
     private static final long BUCKET_BYTES = 128L << 20;
 
     /** Creates a writer of all rows that has observed no columns yet. */
@@ -100,7 +101,7 @@ public record Snapshot(
                 HeldOutCutoff.initial(settings.heldOut(), rows));
     }
 
-    Snapshot splitAt(double other) {
+    Snapshot splitBy(RowSplit other) {
         return new Snapshot(spark, settings, model, required, ObservedSchema.on(spark), sample, other);
     }
 
@@ -165,9 +166,19 @@ public record Snapshot(
         }
     }
 
-    /** Writes the rows, split at this writer's cutoff, and returns their manifest without storing it. */
+    /** Writes the rows, a second time if some turn out to be marked, and returns their manifest without storing it. */
     SnapshotManifest writeData(Path folder, DataOrigin trained, List<String> before) {
-        return SmallBatches.during(session(), settings, () -> writeFiles(storage(), folder, trained, before));
+        SnapshotManifest first =
+                SmallBatches.during(session(), settings, () -> writeFiles(storage(), folder, trained, before));
+        return split.after(first.counts().keySet())
+                .map(marked -> splitBy(marked).replace(first, folder, trained, before))
+                .orElse(first);
+    }
+
+    /** As {@link #writeData}, in place of files that were split otherwise. */
+    SnapshotManifest replace(SnapshotManifest written, Path folder, DataOrigin trained, List<String> before) {
+        written.parts().forEach(part -> storage().delete(new Path(folder, part.file())));
+        return writeData(folder, trained, before);
     }
 
     private SnapshotManifest writeFiles(Storage storage, Path folder, DataOrigin trained, List<String> before) {
@@ -237,7 +248,7 @@ public record Snapshot(
                 hadoop(),
                 required,
                 heldOut,
-                cutoff,
+                split,
                 buckets,
                 observed);
         RowSample taken = heldOut && !sample.isAll() ? RowSample.of(origin, () -> source) : sample;
@@ -320,7 +331,8 @@ public record Snapshot(
                         .flatMap(List::stream)
                         .toList(),
                 columns.sourceColumns(),
-                warnings(sources, counts));
+                warnings(sources, counts),
+                observed.longestTokens());
     }
 
     private List<Warning> warnings(List<DataOrigin> sources, Map<RowStatus, Long> counts) {

@@ -32,6 +32,7 @@ import org.waggle.driver.dataset.validation.RowStatus;
  * @param summary lines that describe the files, the format and the columns
  * @param sourceColumns the columns that rewards receive under their own names
  * @param warnings what was found about the files, columns and rows
+ * @param longestTokens the length of the longest row, as far as it is trained on or sampled from; 0 if unknown
  */
 public record SnapshotManifest(
         int version,
@@ -43,7 +44,8 @@ public record SnapshotManifest(
         SortedMap<String, Long> absent,
         List<String> summary,
         SourceColumns sourceColumns,
-        List<Warning> warnings) {
+        List<Warning> warnings,
+        int longestTokens) {
     static final int VERSION = 1;
 
     /** The prefix of the dataset summary's line that lists the length limits for rows. */

@@ -1,13 +1,11 @@
 package org.waggle.driver.dataset.source;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.SparkConf;
@@ -96,13 +94,6 @@ public record FileSchemaInference(
                     .ifPresent(column -> roles.put(RowTask.PROMPT, column));
         }
         return roles;
-    }
-
-    /** Whether one of the first file's first rows passes a test. */
-    public boolean anyFirstRow(DataFormat format, Predicate<JsonNode> test) {
-        return new FirstRows(
-                        storage, format, new DataFiles(storage, format).of(path).get(0))
-                .anyMatch(test);
     }
 
     /**

@@ -231,6 +231,9 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
                 }
             }
         }
+        Stream.of(schema.fields())
+                .filter(field -> settings.heldOut().readsColumn(field.name()))
+                .forEach(wanted::add);
         return wanted;
     }
 

@@ -2,7 +2,6 @@ package org.waggle.driver.dataset.source;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,7 +10,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.spark.SparkThrowable;
 import org.apache.spark.sql.Column;
@@ -46,9 +44,6 @@ public final class TableSchemaInference {
 
     /** The number of rows sampled to infer a JSON column's type. */
     private static final int SAMPLED_ROWS = 10_000;
-
-    /** Few, because these rows come to the driver, and may hold images. */
-    private static final int FIRST_ROWS = 16;
 
     private TableSchemaInference() {}
 
@@ -103,18 +98,6 @@ public final class TableSchemaInference {
         }
         return new ColumnDetection(
                 schema, names -> rows.accept(table -> names.forEach(name -> measure(table, name, json, schema))));
-    }
-
-    /** Whether these columns pass a test in one of a table's first rows. */
-    public static boolean anyFirstRow(Dataset<Row> rows, List<String> columns, Predicate<JsonNode> test) {
-        Source.Encoded encoded = encoded(
-                rows,
-                Stream.of(rows.schema().fields())
-                        .filter(field -> columns.contains(field.name()))
-                        .toList());
-        List<JsonNode> first = new ArrayList<>();
-        decode(selected(rows, encoded).takeAsList(FIRST_ROWS).iterator(), encoded.decoder(), first::add);
-        return first.stream().anyMatch(test);
     }
 
     private static Map<String, StructField> jsonColumns(List<StructType> types) {

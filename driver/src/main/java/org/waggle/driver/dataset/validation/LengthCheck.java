@@ -66,7 +66,7 @@ record LengthCheck(RowTask settings, RequiredColumns required, ModelSpec model, 
                 ? withAnswer(length, problem).total()
                 : 0;
         String excess = excess(length.total(), Math.max(length.prompt() + sampled(), trained));
-        return new Result(problem, excess, true, new ProblemLength(length.prompt(), trained));
+        return new Result(problem, excess, true, trained > 0 ? new ProblemLength(length.prompt(), trained) : length);
     }
 
     /** Truncates and checks a problem's tokenized sequences, and stores them in the problem. */

@@ -4,11 +4,13 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.Serializable;
 import java.util.ArrayList;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import org.apache.spark.TaskContext;
 import org.apache.spark.api.java.JavaSparkContext;
@@ -32,14 +34,19 @@ import org.waggle.executor.prompt.task.RowTask;
  *
  * @param partitions the samples of each partition's schema, as JSON
  * @param surveys the survey of each partition's rows
+ * @param lengths the tokens of each task's longest row
  * @param rows counts the rows for the display of progress
  */
 public record ObservedSchema(
-        CollectionAccumulator<String> partitions, CollectionAccumulator<PartitionSurvey> surveys, LongAccumulator rows)
+        CollectionAccumulator<String> partitions,
+        CollectionAccumulator<PartitionSurvey> surveys,
+        CollectionAccumulator<Integer> lengths,
+        LongAccumulator rows)
         implements Serializable {
     /** Creates an empty collector. */
     public static ObservedSchema on(JavaSparkContext spark) {
         return new ObservedSchema(
+                spark.sc().collectionAccumulator(),
                 spark.sc().collectionAccumulator(),
                 spark.sc().collectionAccumulator(),
                 ScanProgress.counter(spark, "validated"));
@@ -58,6 +65,18 @@ public record ObservedSchema(
         TaskContext.get().addTaskCompletionListener((TaskCompletionListener)
                 context -> partitions.add(schema.samples().toString()));
         return schema;
+    }
+
+    /** Returns a consumer of the lengths of the running task's rows, whose largest is collected when the task ends. */
+    IntConsumer lengthsOfTask() {
+        IntSummaryStatistics own = new IntSummaryStatistics();
+        TaskContext.get().addTaskCompletionListener((TaskCompletionListener) context -> lengths.add(own.getMax()));
+        return own;
+    }
+
+    /** Returns the tokens of the longest row, or 0; call it on the driver after the job. */
+    public int longestTokens() {
+        return lengths.value().stream().reduce(0, Math::max);
     }
 
     /** Returns a survey of the running task's rows, which is collected when the task ends unless it is empty. */
@@ -117,7 +136,9 @@ public record ObservedSchema(
         new UnreadColumns(
                         settings,
                         consumers.imitate(),
-                        code.or(consumers.newDataColumn()::equalsIgnoreCase).or(isFileName))
+                        code.or(consumers.newDataColumn()::equalsIgnoreCase)
+                                .or(settings.heldOut()::readsColumn)
+                                .or(isFileName))
                 .of(survey.columns())
                 .ifPresent(warnings::add);
         warnings.addAll(survey.findings().warnings(locations, code));

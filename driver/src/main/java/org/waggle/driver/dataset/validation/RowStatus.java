@@ -8,6 +8,10 @@ public enum RowStatus {
     HELD_OUT("held out"),
     /** A training problem whose completion is labelled as bad, in a recipe with an SFT phase. */
     NEGATIVE("labelled as bad and skipped by SFT"),
+    /** A row that a column marks for validation, until {@link RowSplit} holds it out. */
+    VALIDATION("left out as validation rows"),
+    /** A row that a column marks for testing, beside rows for validation. */
+    TEST("left out as test rows"),
     /** A tied pair, or one with an empty completion. */
     NO_PREFERENCE("dropped as tied or empty pairs"),
     /** A row to imitate whose completion is empty text. */

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.concurrent.Future;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.StreamSupport;
@@ -51,7 +52,7 @@ import org.waggle.executor.text.tokenizer.ReservedExtra;
  *     skip length checks
  * @param required the recipe's requirements on rows
  * @param heldOut whether all these rows are held out
- * @param cutoff the {@link Fingerprint#share} below which any other row is held out
+ * @param split decides for any other rows
  * @param buckets the number of buckets in the snapshot
  * @param observed collects the columns of the rows
  */
@@ -62,14 +63,15 @@ public record RowValidator(
         SerializableStorage hadoop,
         RequiredColumns required,
         boolean heldOut,
-        double cutoff,
+        RowSplit split,
         int buckets,
         ObservedSchema observed)
         implements MapPartitionsFunction<Row, Row> {
     @Override
     public Iterator<Row> call(Iterator<Row> rows) {
         RowLocation location = new RowLocation(hadoop.open());
-        Observers observers = new Observers(observed.ofTask(), observed.surveyOfTask(settings), new BadRows());
+        Observers observers = new Observers(
+                observed.ofTask(), observed.surveyOfTask(settings), observed.lengthsOfTask(), new BadRows());
         RowFilters filters = new RowFilters(required.consumers());
         Iterable<Row> all = () -> rows;
         return filters.finished(StreamSupport.stream(all.spliterator(), false)
@@ -81,7 +83,7 @@ public record RowValidator(
     }
 
     /** What a task collects about its rows. */
-    private record Observers(Schema schema, PartitionSurvey survey, BadRows bad) {}
+    private record Observers(Schema schema, PartitionSurvey survey, IntConsumer lengths, BadRows bad) {}
 
     private Supplier<Row> counted(Supplier<Row> started) {
         return () -> {
@@ -97,6 +99,11 @@ public record RowValidator(
         try {
             JsonNode decoded = decoder.decode(row);
             observers.schema().add(decoded);
+            Optional<RowStatus> leftOut =
+                    split.marked(decoded, settings.heldOut()).filter(status -> !status.isKept());
+            if (leftOut.isPresent()) {
+                return () -> ValidatedRows.counted(leftOut.get());
+            }
             Row examined = validated(decoded, decoder.typed(row), () -> location.of(row), observers);
             Future<Optional<String>> defect = filters.reasonToDrop(examined);
             return () -> Background.await(defect)
@@ -150,13 +157,16 @@ public record RowValidator(
     private Row checked(
             JsonNode row, Problem problem, Fingerprint question, Supplier<String> location, Observers observers)
             throws BadRow {
-        boolean isHeldOut = heldOut || question.share() < cutoff;
+        boolean isHeldOut = heldOut
+                || question.share() < split.cutoff()
+                || split.marked(row, settings.heldOut()).isPresent();
         LengthCheck.Result fitted;
         try {
             SortedSet<String> absent = new RequiredColumnsCheck(settings, required).check(row, problem, isHeldOut);
             fitted = fitted(row, problem, isHeldOut ? Split.HELD_OUT : Split.TRAIN);
             if (fitted.excess().isEmpty()) {
                 RowStatus status = isHeldOut ? RowStatus.HELD_OUT : trainingStatus(problem);
+                observers.lengths().accept(fitted.length().total());
                 if (status == RowStatus.TRAIN && fitted.isUseful() && (required.reply() || required.pair())) {
                     observers.survey().longest().add(fitted.length());
                 }

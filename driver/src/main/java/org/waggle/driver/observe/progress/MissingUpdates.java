@@ -2,14 +2,20 @@ package org.waggle.driver.observe.progress;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import org.waggle.common.failure.RunException;
 import org.waggle.common.message.Term;
 import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.ScheduledRecipe;
 import org.waggle.common.warning.Warning;
 import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.observe.metrics.MetricsLine;
 
 /** Finds phases that were meant to train the model, but did not change it. */
 public final class MissingUpdates {
+    private static final int CONCLUSIVE_STEPS = 5;
+
     private MissingUpdates() {}
 
     /** Returns a warning for each training phase that has begun and made no update, given the run's metrics. */
@@ -18,6 +24,27 @@ public final class MissingUpdates {
                 .filter(PhaseRecipe::trains)
                 .flatMap(phase -> of(phase.name(), lines).stream())
                 .toList();
+    }
+
+    /**
+     * Fails a finished run whose model is still the one that it began with. A run of a few steps only tests the setup,
+     * and a series has its gate.
+     *
+     * @throws RunException with each phase's reason
+     */
+    public static void require(Recipe run, List<MetricsLine> lines) {
+        List<Warning> missing = of(run.phases(), lines);
+        boolean isUntrained = !missing.isEmpty()
+                && missing.size()
+                        == run.phases().stream().filter(PhaseRecipe::trains).count();
+        if (isUntrained
+                && lines.size() >= CONCLUSIVE_STEPS
+                && run.scheduled() instanceof ScheduledRecipe.None
+                && !run.warnings().allow().contains(WarningKind.NO_UPDATE.id())) {
+            throw RunException.input(
+                    "Cannot finish %s: the model is unchanged, since %s. The run's folder keeps its report and samples",
+                    run.name(), missing.stream().map(Warning::message).collect(Collectors.joining(", and ")));
+        }
     }
 
     /** Returns the warning for one phase, if it has begun and made no update. */

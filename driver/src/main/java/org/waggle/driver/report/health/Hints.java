@@ -46,25 +46,25 @@ public final class Hints {
      * @param best the metric of {@code checkpoints.best}; empty if there is none
      */
     public Hints(List<PhaseRecipe> phases, List<Activity> activities, String best) {
-        this(phases, activities, best, Stream.empty());
+        this(phases, activities, new Overfitting(!best.isEmpty(), ""), Stream.empty());
     }
 
-    private Hints(List<PhaseRecipe> phases, List<Activity> activities, String best, Stream<Hint> ofRewards) {
+    private Hints(List<PhaseRecipe> phases, List<Activity> activities, Hint overfitting, Stream<Hint> ofRewards) {
         Stream<Hint> ofComponents = activities.stream().distinct().map(StaysZero::new);
-        ofRecipe = Stream.of(Stream.<Hint>of(new Overfitting(0.02, !best.isEmpty())), ofComponents, ofRewards)
+        ofRecipe = Stream.of(Stream.of(overfitting), ofComponents, ofRewards)
                 .flatMap(hints -> hints)
                 .toList();
         phases.forEach(phase -> this.phases.put(phase.name(), phase));
     }
 
-    /** Creates a watcher for a run, which also watches each reward channel that a phase optimizes. */
-    public static Hints of(Recipe recipe) {
+    /** Creates a watcher for one part of a run, which also watches each reward channel that a phase optimizes. */
+    public static Hints of(Recipe recipe, Recipe run) {
         return new Hints(
                 recipe.phases(),
                 Components.all(recipe, Component.class).stream()
                         .flatMap(component -> component.watchedActivity().stream())
                         .toList(),
-                recipe.checkpoints().best(),
+                Overfitting.of(run),
                 recipe.phases().stream().flatMap(phase -> ofRewards(recipe, phase)));
     }
 

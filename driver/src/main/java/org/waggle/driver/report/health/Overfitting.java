@@ -4,6 +4,9 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import org.waggle.common.recipe.CheckpointRecipe;
+import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.common.recipe.Recipe;
 import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.observe.metrics.NumberText;
 
@@ -11,10 +14,25 @@ import org.waggle.driver.observe.metrics.NumberText;
  * Warns when the two latest validation losses are above the phase's lowest, while the training loss has fallen since
  * then.
  *
- * @param rise the required increase of both losses, as a fraction of the lowest loss
  * @param keepsBest whether the run already keeps its best checkpoint
+ * @param harmless the phase whose best checkpoint is the run's result, so that its later steps do no harm; or empty
  */
-record Overfitting(double rise, boolean keepsBest) implements Hint {
+record Overfitting(boolean keepsBest, String harmless) implements Hint {
+    /** The required increase of both losses, as a fraction of the lowest loss. */
+    private static final double RISE = 0.02;
+
+    static Overfitting of(Recipe run) {
+        CheckpointRecipe checkpoints = run.checkpoints();
+        return new Overfitting(
+                !checkpoints.criterion().metric().isEmpty(),
+                checkpoints.yieldsBestAfter(run.lastPhase()) ? run.lastPhase().name() : "");
+    }
+
+    @Override
+    public boolean appliesTo(PhaseRecipe phase) {
+        return !phase.name().equals(harmless);
+    }
+
     @Override
     public WarningKind kind() {
         return WarningKind.OVERFITTING;
@@ -30,7 +48,7 @@ record Overfitting(double rise, boolean keepsBest) implements Hint {
                 Collections.min(all, Comparator.comparingDouble(RecentMetrics.Validated::loss));
         RecentMetrics.Validated last = all.get(all.size() - 1);
         boolean hasRisen =
-                Math.min(last.loss(), all.get(all.size() - 2).loss()) - lowest.loss() > rise * Math.abs(lowest.loss());
+                Math.min(last.loss(), all.get(all.size() - 2).loss()) - lowest.loss() > RISE * Math.abs(lowest.loss());
         if (!hasRisen || last.trainingLoss() >= lowest.trainingLoss()) {
             return Optional.empty();
         }

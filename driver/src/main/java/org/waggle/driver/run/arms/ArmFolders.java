@@ -91,7 +91,7 @@ record ArmFolders(
                         SHARED + DigestUtils.sha256Hex(writer.write(recipe)).substring(0, 12)));
     }
 
-    /** Copies a run's output, but only the checkpoints needed to continue from it. */
+    /** Copies a run's output, but only the checkpoints that a longer run would keep. */
     private void copyRun(Recipe recipe, RunFolder from, RunFolder to) {
         Set<String> own = Stream.of(
                         from.recipe(),
@@ -107,9 +107,10 @@ record ArmFolders(
                 .forEach(status -> copyInto(to.root(), status.getPath()));
         CheckpointStore store = new CheckpointStore(storage, from.checkpoints());
         Set<Integer> steps = new TreeSet<>();
-        RunPart.of(Lengths.of(store).resolve(recipe), store::folder).forEach(part -> steps.add(part.to()));
+        RunPart.of(Lengths.of(store).resolve(recipe), store::folder)
+                .forEach(part -> part.lastingSteps().forEach(steps::add));
         store.latest().map(Manifest::resultStep).ifPresent(steps::add);
-        steps.forEach(step -> copyInto(to.checkpoints(), store.folder(step)));
+        steps.stream().map(store::folder).filter(storage::exists).forEach(each -> copyInto(to.checkpoints(), each));
     }
 
     private void copyInto(Path folder, Path from) {

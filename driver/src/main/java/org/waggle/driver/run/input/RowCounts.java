@@ -1,5 +1,6 @@
 package org.waggle.driver.run.input;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.apache.spark.api.java.JavaSparkContext;
@@ -12,6 +13,7 @@ import org.waggle.common.recipe.NodeRecipe;
 import org.waggle.common.recipe.Passes;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.TableLength;
 import org.waggle.common.spi.Task;
 import org.waggle.common.warning.Log;
 import org.waggle.driver.dataset.Datasets;
@@ -77,7 +79,7 @@ public final class RowCounts {
     }
 
     private static boolean areNeeded(Recipe recipe, PhaseRecipe phase) {
-        return Lengths.followsPasses(phase) || hasPassInterval(recipe, phase);
+        return TableLength.isOpen(phase) || Lengths.followsPasses(phase) || hasPassInterval(recipe, phase);
     }
 
     private static boolean hasPassInterval(Recipe recipe, PhaseRecipe phase) {
@@ -114,17 +116,17 @@ public final class RowCounts {
                 .map(task -> Datasets.forPhase(task, phase).size(Split.TRAIN))
                 .distinct()
                 .toList();
-        if (sizes.size() > 1) {
+        if (sizes.size() > 1 && !TableLength.isOpen(phase)) {
             throw uncountable(phase, "the tasks of the nodes differ in size");
         }
-        return sizes.get(0);
+        return Collections.max(sizes);
     }
 
     /** Returns the lengths, or throws a {@link RunException} if the phase cannot make its passes over its rows. */
     public static Lengths validated(Recipe recipe, PhaseRecipe phase, Lengths lengths) {
         Passes passes = lengths.passes(phase);
-        if (passes.rows() == Passes.ENDLESS
-                && (phase.steps() == PhaseRecipe.BY_PASSES || hasPassInterval(recipe, phase))) {
+        boolean countsPasses = phase.steps() == PhaseRecipe.BY_PASSES && phase.passes() > 0;
+        if (passes.rows() == Passes.ENDLESS && (countsPasses || hasPassInterval(recipe, phase))) {
             throw uncountable(phase, "its task generates problems without end");
         }
         if (phase.sampling().isPresent() && !(recipe.exchange() instanceof ExchangeRecipe.None)) {
@@ -135,8 +137,7 @@ public final class RowCounts {
                     "Cannot train phase %s: its %,d usable rows do not fill a batch of %,d (lower the batch size, or set last-batch: smaller)",
                     phase.name(), passes.rows(), passes.batchSize());
         }
-        if (phase.steps() == PhaseRecipe.BY_PASSES
-                && Math.min(passes.stepsPerPass(), lengths.steps(phase)) > MAX_STEPS) {
+        if (countsPasses && Math.min(passes.stepsPerPass(), lengths.steps(phase)) > MAX_STEPS) {
             throw uncountable(phase, "they would take %,d steps".formatted(lengths.steps(phase)));
         }
         return lengths;

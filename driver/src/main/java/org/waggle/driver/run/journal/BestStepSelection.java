@@ -10,6 +10,7 @@ import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.CheckpointRecipe;
@@ -38,6 +39,7 @@ final class BestStepSelection {
         private boolean isMeasured;
         private int bestStep;
         private double bestScore = Double.NEGATIVE_INFINITY;
+        private double lossAtBest = Double.NaN;
         private double stoppingBar = Double.NEGATIVE_INFINITY;
         private int barStep;
         private int waited;
@@ -57,11 +59,15 @@ final class BestStepSelection {
         last = line;
         PhaseSummary summary = phases.computeIfAbsent(line.phase(), name -> new PhaseSummary());
         summary.names.addAll(line.numbers().keySet());
-        score(recipe.checkpoints().criterion(), line).ifPresent(score -> {
+        Criterion criterion = recipe.checkpoints().criterion();
+        score(criterion, line).ifPresent(score -> {
             summary.isMeasured = true;
-            if (score > summary.bestScore) {
+            // An evaluator's few rows often score alike, as long as none is right.
+            double loss = isOfEvaluator(criterion) ? line.number("eval/loss").orElse(Double.NaN) : Double.NaN;
+            if (score > summary.bestScore || (score == summary.bestScore && loss < summary.lossAtBest)) {
                 summary.bestStep = line.step();
                 summary.bestScore = score;
+                summary.lossAtBest = loss;
             }
         });
         EarlyStopping rule = find(line.phase()).map(PhaseRecipe::earlyStopping).orElse(EarlyStopping.NONE);
@@ -107,7 +113,26 @@ final class BestStepSelection {
                 .anyMatch(name -> criterion.metric().startsWith(name + "/"));
     }
 
-    /** Returns the evaluated step with the best value of {@code checkpoints.best}; on a tie, the earliest. */
+    /** Returns the step that stands for the run so far; empty if that is its latest. */
+    OptionalInt result() {
+        if (recipe.checkpoints().result() == CheckpointRecipe.Result.BEST) {
+            return best();
+        }
+        PhaseSummary ending = phases.get(recipe.lastPhase().name());
+        return ending != null && ending.bestStep > 0 && recipe.checkpoints().yieldsBestAfter(recipe.lastPhase())
+                ? OptionalInt.of(ending.bestStep)
+                : OptionalInt.empty();
+    }
+
+    /** Returns the steps whose checkpoints must be kept: the {@link #best} one and the {@link #result}. */
+    Set<Integer> kept() {
+        return IntStream.concat(best().stream(), result().stream()).boxed().collect(Collectors.toSet());
+    }
+
+    /**
+     * Returns the evaluated step with the best value of {@code checkpoints.best}. A tie of an evaluator's scores within
+     * a phase goes to the lower validation loss, and any other to the earliest step.
+     */
     OptionalInt best() {
         OptionalInt best = OptionalInt.empty();
         double highest = Double.NEGATIVE_INFINITY;
@@ -131,7 +156,7 @@ final class BestStepSelection {
         if (!isOfEvaluator(recipe.checkpoints().criterion())) {
             return phase.equals(latestMeasured);
         }
-        return recipe.checkpoints().result() == CheckpointRecipe.Result.LAST
+        return recipe.checkpoints().result() != CheckpointRecipe.Result.BEST
                 || phase(phase).model().equals(phase(last().phase()).model());
     }
 
@@ -162,7 +187,7 @@ final class BestStepSelection {
         }
         boolean isNeeded = checkpoints.result() == CheckpointRecipe.Result.BEST
                 || checkpoints.criterion().isOfTraining(recipe);
-        if (isNeeded && phase.equals(recipe.phases().get(recipe.phases().size() - 1))) {
+        if (isNeeded && phase.equals(recipe.lastPhase())) {
             require("the best checkpoint", checkpoints.criterion());
         }
     }

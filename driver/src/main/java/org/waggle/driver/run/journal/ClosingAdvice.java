@@ -7,7 +7,6 @@ import org.apache.hadoop.fs.Path;
 import org.waggle.common.checkpoint.CheckpointStore;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.message.Term;
-import org.waggle.common.recipe.CheckpointRecipe;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
@@ -52,7 +51,7 @@ record ClosingAdvice(Recipe recipe, RunFolder folder, Storage storage, ResumeHin
         long rows = SnapshotManifest.read(storage, data)
                 .map(manifest -> manifest.counts().getOrDefault(RowStatus.TRAIN, 0L))
                 .orElse(0L);
-        boolean yieldsBest = recipe.checkpoints().result() == CheckpointRecipe.Result.BEST;
+        boolean yieldsBest = recipe.checkpoints().yieldsBestAfter(phase());
         return new Advice.Facts(rows, phase().problemsPerStep(), yieldsBest, storage.exists(folder.tuning()));
     }
 
@@ -81,6 +80,6 @@ record ClosingAdvice(Recipe recipe, RunFolder folder, Storage storage, ResumeHin
     }
 
     private PhaseRecipe phase() {
-        return recipe.phases().get(recipe.phases().size() - 1);
+        return recipe.lastPhase();
     }
 }

@@ -2,10 +2,10 @@ package org.waggle.driver.run.journal;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Sets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -16,7 +16,6 @@ import org.waggle.common.checkpoint.Ledger;
 import org.waggle.common.checkpoint.LedgerEntry;
 import org.waggle.common.checkpoint.Manifest;
 import org.waggle.common.checkpoint.RunFolder;
-import org.waggle.common.recipe.CheckpointRecipe;
 import org.waggle.common.storage.ChecksummedFile;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.incremental.Watermark;
@@ -138,16 +137,14 @@ public final class RunCheckpoints {
     }
 
     /** Commits a checkpoint atomically, then prunes old checkpoints and rollouts. */
-    void publish(Manifest draft, OptionalInt best, Lengths lengths) {
+    void publish(Manifest draft, BestStepSelection selection, Lengths lengths) {
         ObjectNode state = draft.state().deepCopy();
         lengths.writeTo(state);
-        if (context.recipe().checkpoints().result() == CheckpointRecipe.Result.BEST) {
-            best.ifPresent(step -> state.put(Manifest.RESULT, step));
-        }
+        selection.result().ifPresent(step -> state.put(Manifest.RESULT, step));
         lease.check();
         store.commit(draft.withState(state));
         context.code().script().answered().forgetUpTo(draft.step());
-        store.prune(context.recipe().checkpoints().keepLast(), best, lasting);
+        store.prune(context.recipe().checkpoints().keepLast(), Sets.union(selection.kept(), lasting));
         int kept = context.recipe().checkpoints().keepRollouts();
         if (kept > 0 && !draft.onlyForRecovery()) {
             RolloutTable table = new RolloutTable(storage, folder.rollouts());

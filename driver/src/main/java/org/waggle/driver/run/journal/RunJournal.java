@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -98,7 +97,7 @@ public final class RunJournal implements Journal {
         this.listener = instruments.listener();
         this.code = instruments.code();
         this.lines = new ArrayList<>(lines);
-        this.hints = Hints.of(recipe);
+        this.hints = Hints.of(recipe, run);
         lines.forEach(hints::next);
         this.selection = new BestStepSelection(run);
         lines.forEach(selection::add);
@@ -140,7 +139,7 @@ public final class RunJournal implements Journal {
         try {
             Manifest draft = mark.apply(checkpoints.draft(last.step(), last.policies(), last.states()));
             // The weights may be why the run fails, so their checkpoint must not displace an earlier one.
-            checkpoints.publish(stop.isRequested() ? draft : draft.forRecovery(), selection.best(), lengths);
+            checkpoints.publish(stop.isRequested() ? draft : draft.forRecovery(), selection, lengths);
         } finally {
             stop.release();
         }
@@ -302,12 +301,11 @@ public final class RunJournal implements Journal {
                 endPhase();
             }
             ending = null;
-            OptionalInt best = selection.best();
-            Optional<Manifest> checkpoint = abandoned ? Optional.empty() : draft(best);
+            Optional<Manifest> checkpoint = abandoned ? Optional.empty() : draft();
             numbers.put(SECONDS, secondsSince(started));
             write(line(), findings, postponed == null ? log::append : log::replaceLast);
             earlyStop.ifPresent(display::printLine);
-            checkpoint.ifPresent(draft -> checkpoints.publish(draft, best, lengths));
+            checkpoint.ifPresent(draft -> checkpoints.publish(draft, selection, lengths));
             unsaved =
                     checkpoint.isPresent() ? null : new Unsaved(step, withoutExpiringReference(step, policies), states);
             written = true;
@@ -337,8 +335,8 @@ public final class RunJournal implements Journal {
         }
 
         /** Writes this step's checkpoint if one is due. It is published after the step's metrics are logged. */
-        private Optional<Manifest> draft(OptionalInt best) {
-            boolean isBest = best.isPresent() && best.getAsInt() == step.number();
+        private Optional<Manifest> draft() {
+            boolean isBest = selection.kept().contains(step.number());
             boolean isDue = step.isSaved(recipe.checkpoints().every());
             boolean isRegular = mustSave || isDue || isBest || stop.isRequested();
             if (!isRegular && postponed == null && !protection.needsCheckpoint()) {

@@ -30,10 +30,9 @@ record CpuFit(Device cpu, double bytes, int lanes) {
                 || engine.offload().movesActivations()) {
             return run;
         }
-        // An item that exceeds the limit gets a micro-batch of its own.
-        RunMemory largest =
-                run.withEngine("micro-batch-tokens", Math.max(engine.microBatchTokens(), run.longestItem()));
-        return keeping(largest).need(cpu).ofGradients().offHeapBytes(lanes) <= USABLE * bytes ? keeping(run) : run;
+        return keeping(run.withLongestItem()).need(cpu).ofGradients().offHeapBytes(lanes) <= USABLE * bytes
+                ? keeping(run)
+                : run;
     }
 
     /**

@@ -181,6 +181,11 @@ public final class PlacedRun {
                 .map(run -> new PlacedRun(run, conf, executors, hardware));
     }
 
+    /** Returns the run with its longest item as a micro-batch, which only the plan for a GPU counts by itself. */
+    PlacedRun withLongestItem() {
+        return device.isGpu() ? this : new PlacedRun(given.withLongestItem(), conf, executors, hardware);
+    }
+
     /** Returns the run before it was placed, on one GPU. */
     RunMemory given() {
         return given;

@@ -20,6 +20,7 @@ import org.apache.spark.sql.SparkSession;
 import org.slf4j.LoggerFactory;
 import org.waggle.common.data.Choice;
 import org.waggle.common.data.Precision;
+import org.waggle.common.data.Records;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
@@ -63,6 +64,7 @@ public final class RunResolutionContext implements ResolutionContext {
     private final Map<String, String> decisions = new LinkedHashMap<>();
     private final Map<String, String> results = new LinkedHashMap<>();
     private Optional<Scans> scans = Optional.empty();
+    private Function<Recipe, EngineRecipe> refit = Recipe::engine;
 
     /**
      * Creates an instance that knows the cluster only from its settings.
@@ -139,7 +141,8 @@ public final class RunResolutionContext implements ResolutionContext {
         return models.stream().anyMatch(model -> ModelFacts.readsImages(storage, model));
     }
 
-    private boolean generatesImages() {
+    @Override
+    public boolean generatesImages() {
         return models.stream().anyMatch(model -> ModelFacts.generatesImages(storage, model));
     }
 
@@ -203,6 +206,16 @@ public final class RunResolutionContext implements ResolutionContext {
 
     @Override
     public EngineRecipe fitted(Recipe recipe, Set<Choice> open) {
+        refit = other -> fit(Records.with(other, "engine", recipe.engine()), open);
+        return fit(recipe, open);
+    }
+
+    /** Repeats the last call of {@link #fitted} for a recipe with longer rows. On CPUs, it keeps its engine. */
+    public EngineRecipe refitted(Recipe recipe) {
+        return refit.apply(recipe);
+    }
+
+    private EngineRecipe fit(Recipe recipe, Set<Choice> open) {
         long reported = GpuSize.isAssumed(settings) ? executors.gpuBytes() : 0;
         return GpuFit.of(reported > 0 ? reported : GpuSize.fromSettings(settings), settings, recipe.engine())
                 .engine(RunMemory.of(recipe, storage).onGpusOf(settings), open);
@@ -254,29 +267,6 @@ public final class RunResolutionContext implements ResolutionContext {
         return unlessUnreadable(() -> dataFormat(format)
                 .filter(known -> new DataFiles(storage, known).hasHeldOutSplit(path))
                 .isPresent());
-    }
-
-    @Override
-    public boolean hasImageParts(Map<String, String> task, Map<String, String> roles) {
-        ImageParts parts = ImageParts.of(roles);
-        return !parts.columns().isEmpty() && unlessUnreadable(() -> readsImages() && anyFirstRow(task, parts));
-    }
-
-    private boolean anyFirstRow(Map<String, String> task, ImageParts parts) {
-        String name = task.get("name");
-        if (name == null) {
-            return dataFormat(task.getOrDefault("format", ""))
-                    .filter(format -> format != DataFormat.IMAGES)
-                    .filter(format ->
-                            schemaInference(task.getOrDefault("path", "")).anyFirstRow(format, parts))
-                    .isPresent();
-        }
-        String path = Table.shown(name);
-        String query = Table.query(name, task.getOrDefault("sql", ""));
-        return scanning(
-                path,
-                session -> TableSchemaInference.anyFirstRow(
-                        TableSchemaInference.rows(session, path, query), parts.columns(), parts));
     }
 
     private static boolean unlessUnreadable(BooleanSupplier test) {

@@ -4,7 +4,6 @@ import java.time.Instant;
 import java.util.Optional;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
-import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.checkpoint.SeriesFolder;
 import org.waggle.common.recipe.ModelRecipe;
 import org.waggle.common.recipe.NewDataRecipe;
@@ -47,13 +46,13 @@ record NextRun(JavaSparkContext spark, Recipe recipe, RecipeTexts texts, SeriesH
                             skipped.isEmpty() ? "" : ", apart from skipped data (" + skipped + ")")));
         }
         Optional<SeriesResult> start = start();
-        Optional<RunFolder> begun = new RunSetup(
-                        spark, recipe(start), texts.writer().apply(recipe(start)), log)
+        Optional<RunSetup.Created> begun = new RunSetup(spark, recipe(start), texts.writer(), Recipe::engine, log)
                 .of(
                         history.folder().run(history.next()).root(),
                         added,
                         settings().minProblems());
-        begun.ifPresent(run -> RecipeSecrets.store(history.storage(), run.rawRecipe(), texts.given()));
+        begun.ifPresent(
+                run -> RecipeSecrets.store(history.storage(), run.folder().rawRecipe(), texts.given()));
         return begun.isPresent()
                 ? Optional.empty()
                 : Optional.of(nothing("the new data has fewer than %d problems to train on (scheduled.min-problems)"

@@ -10,11 +10,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.DeferredRecipeError;
 import org.waggle.common.recipe.ModelRecipe;
 import org.waggle.common.recipe.ModelRecipe.Pretrained;
+import org.waggle.common.recipe.OptimizerRecipe;
+import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Reward;
@@ -79,6 +82,23 @@ public record RunPart(Recipe recipe, int from, int to, Map<String, String> folde
             previous = model;
         }
         return parts;
+    }
+
+    /**
+     * Returns the steps whose checkpoints are never pruned: the last of this part, and of each of its phases that
+     * trains. A phase that hands its optimizer's moments on, as the rounds of a loop do, has not ended the training.
+     */
+    public IntStream lastingSteps() {
+        IntStream.Builder steps = IntStream.builder().add(to);
+        List<PhaseRecipe> phases = recipe.phases();
+        long end = from;
+        for (int i = 0; i + 1 < phases.size(); i++) {
+            end += phases.get(i).steps();
+            if (phases.get(i).trains() && phases.get(i + 1).optimizer().moments() == OptimizerRecipe.Moments.FRESH) {
+                steps.add(Recipe.limitedSteps(end));
+            }
+        }
+        return steps.build();
     }
 
     /** Returns this part's models as they were before any part of the run trained them, [nodes]. */

@@ -34,7 +34,7 @@ public interface Phase extends PhaseRecipe {
     String model();
 
     @Override
-    @Default("200")
+    @Auto(Choice.STEPS)
     @Doc("Number of training steps, one optimizer update each.")
     int steps();
 
@@ -55,7 +55,8 @@ public interface Phase extends PhaseRecipe {
 
     @Override
     @Default("20")
-    @Doc("Evaluation interval in steps, or as a fraction of the phase if below 1; 0 evaluates only at the end.")
+    @Doc("Evaluation interval in steps, or as a fraction of the phase if below 1; 0 evaluates only at the end."
+            + " The default is 0.1 if the length follows the table.")
     Interval evaluateEvery();
 
     @Override
@@ -97,11 +98,7 @@ public interface Phase extends PhaseRecipe {
 
     /** Checks the ranges of keys that all phases have. */
     static void check(int steps, double passes) {
-        Check.that(
-                steps >= 1 || (steps == BY_PASSES && passes != 0),
-                "steps",
-                steps,
-                "must be >= 1, or -1 with passes > 0");
+        Check.that(steps >= 1 || steps == BY_PASSES, "steps", steps, "must be >= 1, or -1 to follow the rows");
         Check.that(passes >= 0, "passes", passes, "must be >= 0");
     }
 }

@@ -12,6 +12,7 @@ import org.waggle.common.recipe.LastBatch;
 import org.waggle.common.recipe.Passes;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.TableLength;
 
 /**
  * The row counts and early stops that, with the recipe, determine the length of a run's phases. Every checkpoint stores
@@ -104,7 +105,13 @@ public record Lengths(Map<String, Long> rows, Map<String, Long> stopped) {
     /** Returns the steps of a phase; {@link PhaseRecipe#BY_PASSES} if its rows are still to be counted. */
     public long steps(PhaseRecipe phase) {
         boolean isDerived = phase.steps() == PhaseRecipe.BY_PASSES && rows.containsKey(phase.name());
-        return stopped.getOrDefault(phase.name(), (long)
-                (isDerived ? Recipe.limitedSteps(passes(phase).steps(phase.passes())) : phase.steps()));
+        return stopped.getOrDefault(
+                phase.name(), (long) (isDerived ? Recipe.limitedSteps(derived(phase)) : phase.steps()));
+    }
+
+    private long derived(PhaseRecipe phase) {
+        return TableLength.isOpen(phase)
+                ? TableLength.steps(phase, passes(phase))
+                : passes(phase).steps(phase.passes());
     }
 }

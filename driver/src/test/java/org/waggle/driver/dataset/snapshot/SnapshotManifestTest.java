@@ -40,7 +40,8 @@ class SnapshotManifestTest {
                 new TreeMap<>(),
                 List.of(),
                 new SourceColumns(List.of(), List.of()),
-                List.of());
+                List.of(),
+                0);
     }
 
     @Test
@@ -113,7 +114,8 @@ class SnapshotManifestTest {
                 new TreeMap<>(),
                 List.of(),
                 new SourceColumns(List.of(), List.of()),
-                List.of());
+                List.of(),
+                0);
 
         assertThat(DataCounts.of(manifest))
                 .isEqualTo("1,212 rows: 9 to train on, 0 held out, 1,203 dropped as invalid"

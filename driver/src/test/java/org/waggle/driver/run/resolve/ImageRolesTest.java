@@ -102,11 +102,12 @@ class ImageRolesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        prompt_images: image}                   | 4096
+        prompt_images: image}                   | 0
         prompt_images: image}, max-tokens: 1024 | 1024
-        image: image}                           | 1024
+        image: image}                           | 0
+        image: image}, truncate: keep-end       | 1024
         """)
-    void imagesRaiseOnlyTheDefaultLengthLimit(String keys, int tokens) throws IOException {
+    void rowsHaveALimitOnlyIfItIsStatedOrTheyAreCut(String keys, int tokens) throws IOException {
         assertThat(((RowTask) recipe("columns: {prompt: prompt, answer: answer, " + keys)
                                 .task())
                         .maxTokens())

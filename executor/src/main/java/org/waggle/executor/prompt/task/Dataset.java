@@ -24,7 +24,7 @@ public record Dataset(
         Map<String, String> columns,
         Map<String, String> extract,
 
-        @Auto(Choice.HELD_OUT) HeldOut heldOut,
+        HeldOut heldOut,
 
         int maxTokens,
         BadRowAction tooLong,

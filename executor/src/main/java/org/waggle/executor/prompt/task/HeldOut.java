@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
@@ -31,7 +32,27 @@ public sealed interface HeldOut extends Component {
 
     /** Returns whether the split is taken from the training data, rather than read from data of its own. */
     default boolean splitsTrainingData() {
-        return this instanceof Share || this instanceof Count;
+        return this instanceof Share || this instanceof Count || this instanceof Marked;
+    }
+
+    /** Returns whether a column of the training data says which of its rows are held out. */
+    default boolean readsColumn(String name) {
+        return false;
+    }
+
+    @Doc(
+            "Holds out the rows that a column named split marks as validation rows, or else as test rows. Test rows are never"
+                    + " trained on. Without such rows, it is the share 0.05.")
+    record Marked() implements HeldOut {
+        /** What is held out of rows without marks. */
+        public static final Share OTHERWISE = new Share(0.05);
+
+        private static final Pattern COLUMN = Pattern.compile("(?i)(data(set)?[-_ ]?)?split");
+
+        @Override
+        public boolean readsColumn(String name) {
+            return COLUMN.matcher(name).matches();
+        }
     }
 
     @Doc(

@@ -115,6 +115,9 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
     /** The column for {@link #ORDER} that the trainers of {@code waggle.trl} add to a dataset. */
     String TRAINERS_ORDER = "waggle_row_order";
 
+    /** The least row length for which memory is planned, unless the recipe has a lower limit. */
+    int PLANNED_TOKENS = 1024;
+
     /** Returns the source of the rows, as named in messages. */
     String path();
 
@@ -152,13 +155,14 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
 
     /** Returns the definition of the held-out split. */
     @Default("0.05")
+    @Auto(Choice.HELD_OUT)
     @Doc("Held-out (evaluation) split, which is never trained on.")
     HeldOut heldOut();
 
     /** Returns the maximum example length in tokens; 0 for no limit. */
-    @Default("1024")
-    @Doc(
-            "Maximum example length in tokens: the prompt plus any completion in the data. 0 leaves only the model's context length as a limit. With images in the prompts, the default is 4096.")
+    @Auto(Choice.ROW_LIMIT)
+    @Doc("Maximum example length in tokens: the prompt plus any completion in the data. 0 leaves only the model's"
+            + " context length as a limit.")
     int maxTokens();
 
     /** Returns the lower of {@link #maxTokens} and another limit, such as a model's context length. */
@@ -167,11 +171,11 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
     }
 
     /**
-     * Returns the row length assumed by memory estimates, which run before the data is read. Assuming the full context
-     * length would rarely fit.
+     * Returns the row length that memory estimates assume before the data is read. The full context length would rarely
+     * fit.
      */
     default int plannedTokens() {
-        return maxTokens() == 0 ? 1024 : maxTokens();
+        return maxTokens() == 0 ? PLANNED_TOKENS : maxTokens();
     }
 
     /** Returns how examples that are too long are truncated. */

@@ -129,9 +129,10 @@ public record RunMemory(Recipe recipe, List<Loaded> parts, ProcessGpus gpus, Opt
                 .orElseThrow();
     }
 
-    /** Returns the tokens of the longest training item of any model. */
-    public int longestItem() {
-        return plans(Device.CPU).mapToInt(MemoryPlan::longestItem).max().orElse(0);
+    /** Returns the estimate with micro-batches of at least the longest training item, which gets one of its own. */
+    public RunMemory withLongestItem() {
+        int tokens = plans(Device.CPU).mapToInt(MemoryPlan::longestItem).reduce(engine().microBatchTokens(), Math::max);
+        return withEngine("micro-batch-tokens", tokens);
     }
 
     /** Returns the largest size, in MiB, that a function gives the KV cache of any model on a GPU. */

@@ -1,0 +1,54 @@
+package org.waggle.driver.train.plan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.common.recipe.resolve.RecipeReader;
+import org.waggle.driver.recipe.ShippedRecipe;
+
+class TableLengthTest {
+    private static final String TABLE = "{path: a.jsonl, format: jsonl, columns: {prompt: p, answer: a}}";
+
+    private static PhaseRecipe phase(String task, String phase) {
+        String yaml = """
+                models: {policy: {type: random-llama, alphabet: "0123456789+="}}
+                task: %s
+                rewards: exact-match
+                phases: [%s]
+                """.formatted(task, phase);
+        return new RecipeReader(ShippedRecipe.REGISTRY, new ShippedRecipe("my.yaml"))
+                .read("my.yaml", yaml, List.of())
+                .lastPhase();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "sft, 3, 10",
+        "sft, 96, 30",
+        "sft, 2000, 200",
+        "sft, 47554, 1487",
+        "sft, 3200000, 100000",
+        "grpo, 3, 50",
+        "grpo, 96, 60",
+        "grpo, 2000, 200",
+        "grpo, 47554, 1487",
+        "grpo, 3200000, 2000",
+        "'{type: sft, batch-size: 8}', 96, 120",
+        "'{type: sft, steps: 7}', 47554, 7",
+        "'{type: sft, passes: 2}', 96, 6"
+    })
+    void theLengthFollowsTheRowsUnlessItIsStated(String given, long rows, long steps) {
+        PhaseRecipe phase = phase(TABLE, given);
+
+        assertThat(Lengths.NONE.withRows(phase, rows).steps(phase)).isEqualTo(steps);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"sft", "grpo"})
+    void aGeneratedTaskHasTheUsualLength(String method) {
+        assertThat(phase("addition", method).steps()).isEqualTo(200);
+    }
+}

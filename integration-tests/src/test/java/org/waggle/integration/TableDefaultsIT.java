@@ -1,0 +1,126 @@
+package org.waggle.integration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.waggle.common.data.Seed;
+import org.waggle.driver.observe.metrics.MetricsLine;
+
+/** What a run does with a table if its recipe states no length, no limit and no rule for checkpoints. */
+@ExtendWith(SharedSpark.class)
+@Tag("slow")
+class TableDefaultsIT {
+    private static final String RECIPE = """
+            models:
+              policy: {type: random-llama, alphabet: "0123456789+=", hidden-size: 32, intermediate-size: 32, heads: 2,
+                       key-value-heads: 1, layers: 1, max-positions: 1000000}
+            task: '%s'
+            engine: {lanes: 1, precision: float32}
+            %s
+            """;
+    private static final String GRPO = "{type: grpo, steps: %d, problems: 2, sampler: {settings: {max-tokens: 1}}}";
+
+    @TempDir
+    private Path folder;
+
+    private RunFiles run() {
+        return new RunFiles(folder.resolve("run"));
+    }
+
+    private Waggle.Outcome train(int rows, IntFunction<String> answer, String keys, String... flags)
+            throws IOException {
+        Path table = Files.write(
+                folder.resolve("rows.jsonl"),
+                IntStream.range(0, rows)
+                        .mapToObj(n -> "{\"prompt\": \"%d+1=\", \"answer\": \"%s\"}".formatted(n, answer.apply(n)))
+                        .toList());
+        Path recipe = Files.writeString(folder.resolve("my.yaml"), RECIPE.formatted(table, keys));
+        Stream<String> command =
+                Stream.of("train", recipe.toString(), "--run", run().root().toString());
+        return Waggle.spark(
+                SharedSpark.MASTER, Stream.concat(command, Stream.of(flags)).toArray(String[]::new));
+    }
+
+    @Test
+    @Tag("slice")
+    void aSmallTableGetsTenPassesAndYieldsItsLowestValidationLoss() throws IOException {
+        // Answers that cannot be derived from their prompts, so the model can only overfit.
+        IntFunction<String> noise =
+                n -> String.valueOf(Math.floorMod(new Seed(n).at("answer").bits(), 100_000));
+
+        Waggle.Outcome outcome =
+                train(80, noise, "phases: [sft]", "--set", "task.held-out=16", "--learning-rate", "0.03");
+
+        assertThat(outcome.out()).as(outcome.err()).contains("length of sft: 20 steps, 10.00 passes over 64 rows");
+        List<MetricsLine> evaluated = run().metrics().stream()
+                .filter(line -> line.number("eval/loss").isPresent())
+                .toList();
+        int best = evaluated.stream()
+                .min(Comparator.comparingDouble(line -> line.number("eval/loss").orElseThrow()))
+                .orElseThrow()
+                .step();
+        assertThat(evaluated).hasSize(10);
+        assertThat(run().checkpoints()).containsExactly(best, 20);
+        assertThat(run().checkpoint(20).resolve("manifest.json"))
+                .content()
+                .containsPattern("\"result\\w*\" ?: ?" + best + "\\b");
+        assertThat(outcome.out() + outcome.err()).doesNotContain("overfitting");
+    }
+
+    @Test
+    void theLastModelOfEachPhaseIsKept() throws IOException {
+        String keys =
+                "rewards: random\nevaluators: {}\nphases: [{type: sft, steps: 3}, %s]".formatted(GRPO.formatted(3));
+
+        Waggle.Outcome outcome = train(10, String::valueOf, keys);
+
+        assertThat(run().checkpoints()).as(outcome.err()).containsExactly(3, 6);
+    }
+
+    @Test
+    void rowsOfAnyLengthThatTheModelReadsAreTrainedOn() throws IOException {
+        Waggle.Outcome outcome =
+                train(10, n -> "1".repeat(n == 0 ? 1500 : 1), "phases: [{type: sft, steps: 1, batch-size: 10}]");
+
+        assertThat(outcome.out()).as(outcome.err()).contains("10 rows: 10 to train on");
+        assertThat(run().metrics().get(0).number("num_tokens").orElseThrow()).isGreaterThan(1500);
+    }
+
+    @Test
+    void aRowThatExceedsTheMemoryStopsTheRunWithALengthThatFits() throws IOException {
+        Waggle.Outcome outcome = train(
+                10,
+                n -> "1".repeat(n == 0 ? 900_000 : 1),
+                "phases: [sft]",
+                "--set",
+                "models.policy.intermediate-size=262144");
+
+        assertThat(outcome.err())
+                .containsPattern("for its longest row, of 900,00\\d tokens, it needs .*task.max-tokens=\\d+")
+                .doesNotContain("\tat ");
+        assertThat(run().root().resolve("recipe.yaml")).doesNotExist();
+    }
+
+    @Test
+    void aRunWithoutAnyUpdateFailsAndKeepsItsReport() throws IOException {
+        String keys = "rewards: exact-match\nphases: [%s]".formatted(GRPO.formatted(6));
+
+        Waggle.Outcome outcome = train(10, n -> "11111", keys);
+
+        assertThat(outcome.code()).isNotZero();
+        assertThat(outcome.err()).contains("the model is unchanged, since phase grpo made no update");
+        assertThat(run().root().resolve("report.html")).exists();
+        assertThat(run().steps()).hasSize(6);
+    }
+}
