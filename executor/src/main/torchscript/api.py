@@ -10,7 +10,7 @@ from torch import Tensor
 
 from adapters import add_adapter, joined_factors, replace_whole
 from flash import has_flash
-from guidance import list_candidates, sample_biased
+from guidance import Rules, apply_rules, bias_of, list_candidates, sample_biased
 from key_pool import copy_ranges, empty_pool, is_pool
 from matrix import Matrix, product
 from onednn import reordered
@@ -264,6 +264,9 @@ def biased_step(
     others: Tensor,
     named: Tensor,
     shifts: Tensor,
+    repeated: Tensor,
+    penalty: float,
+    suppressed: Tensor,
     ends: Tensor,
     filters: Tensor,
     temperature: float,
@@ -272,7 +275,9 @@ def biased_step(
     feed: Tensor,
     out: Tensor,
 ) -> None:
-    sample_biased(logits, others, named, shifts, feed, Sampling(ends, filters, temperature, greedy, filtered), out)
+    bias = bias_of(logits, others, named, shifts)
+    apply_rules(bias, logits, Rules(repeated, penalty, suppressed), temperature)
+    sample_biased(logits, bias, feed, Sampling(ends, filters, temperature, greedy, filtered), out)
 
 
 # ---- sampling alone, for its tests

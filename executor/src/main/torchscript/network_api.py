@@ -251,7 +251,9 @@ def next_logits(
     runs: Tensor,
     tables: Dict[str, Tensor],
     feed: Tensor,
+    vocabulary: int,
 ) -> Tensor:
-    """Feeds as step() does, and returns float32 logits [R, V] instead of sampling."""
+    """Feeds as step() does, and returns the first float32 logits [R, vocabulary] instead of sampling."""
     fed = feed.to(device=frequencies.device, non_blocking=True)
-    return head_logits(feed_tokens(fed, cache, exact, used, unpack_runs(runs), tables, net, frequencies), lm_head(net))
+    last = feed_tokens(fed, cache, exact, used, unpack_runs(runs), tables, net, frequencies)
+    return head_logits(last, lm_head(net))[:, :vocabulary].contiguous()

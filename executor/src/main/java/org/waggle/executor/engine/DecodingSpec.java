@@ -10,9 +10,15 @@ import org.waggle.executor.text.tokenizer.Tokenizer;
  * @param slots number of sequences decoded at once, at least 1
  * @param maxLength longest prompt plus completion, at most the context length
  * @param cacheLimit see {@link KvCache#limit}; it applies only on a GPU
+ * @param rules what every step does to the logits
  */
-public record DecodingSpec(Tokenizer tokenizer, int slots, int maxLength, long cacheLimit)
+public record DecodingSpec(Tokenizer tokenizer, int slots, int maxLength, long cacheLimit, LogitRules rules)
         implements SessionSpec<DecodingSession> {
+
+    /** Samples from the unchanged model. */
+    public DecodingSpec(Tokenizer tokenizer, int slots, int maxLength, long cacheLimit) {
+        this(tokenizer, slots, maxLength, cacheLimit, LogitRules.NONE);
+    }
 
     /** Gives every slot room for its full length. */
     public DecodingSpec(Tokenizer tokenizer, int slots, int maxLength) {

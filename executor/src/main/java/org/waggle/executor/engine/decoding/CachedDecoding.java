@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.waggle.common.data.SamplingSettings;
@@ -37,6 +38,7 @@ sealed class CachedDecoding implements DecodingSession permits PagedDecoding {
     private final SlotCache cache;
     private final DecodingStep step;
     private final SlotTable table;
+    private final SlotRules rules;
     private final int fewRows;
     private boolean isIsolated;
 
@@ -51,7 +53,8 @@ sealed class CachedDecoding implements DecodingSession permits PagedDecoding {
         this.table = table;
         this.model = new SessionModel(policy, table);
         this.cache = cache;
-        this.step = new DecodingStep(policy, model, cache, batching, tokenizer.ends());
+        this.rules = new SlotRules(spec.rules(), policy.shape().vocabulary(), table);
+        this.step = new DecodingStep(policy, model, cache, batching, tokenizer.ends(), rules);
     }
 
     /** Opens a session with empty slots, in the fastest form. */
@@ -80,7 +83,7 @@ sealed class CachedDecoding implements DecodingSession permits PagedDecoding {
         SlotTable table = new SlotTable(policy.batching(form).rows(slots));
         return new CachedDecoding(
                 policy,
-                new DecodingSpec(spec.tokenizer(), slots, maxLength),
+                new DecodingSpec(spec.tokenizer(), slots, maxLength, KvCache.NO_LIMIT, spec.rules()),
                 table,
                 SlotCache.of(policy, form, table, maxLength));
     }
@@ -131,6 +134,7 @@ sealed class CachedDecoding implements DecodingSession permits PagedDecoding {
         ComputedPrompts prompts = (ComputedPrompts) prefix;
         for (int i = 0; i < slots.length; i++) {
             table.seat(slots[i], prompts.length(rows[i]));
+            rules.endsIn(slots[i], prompts.prompt(rows[i]));
         }
         prompts.seat(cache, rows, slots);
     }
@@ -144,6 +148,7 @@ sealed class CachedDecoding implements DecodingSession permits PagedDecoding {
                 spans.add(withPending(slots[i], tokens[i]));
             }
             table.extend(slots[i], tokens[i].length);
+            rules.endsIn(slots[i], tokens[i]);
         }
         cache.reserve(slots);
         feed(spans);
@@ -191,6 +196,7 @@ sealed class CachedDecoding implements DecodingSession permits PagedDecoding {
             throw new IllegalStateException("Invalid slot: " + slot + " (must have sampled a token to replace)");
         }
         table.replace(slot, token);
+        rules.endsIn(slot, token);
     }
 
     @Override
@@ -215,6 +221,7 @@ sealed class CachedDecoding implements DecodingSession permits PagedDecoding {
                     Arrays.stream(copied).map(i -> to[i]).toArray(),
                     Arrays.stream(from).map(table::length).max().orElseThrow());
             table.copy(from, to);
+            rules.copy(from, to);
             model.fork(from, to);
         }
     }
@@ -228,12 +235,12 @@ sealed class CachedDecoding implements DecodingSession permits PagedDecoding {
     @Override
     public List<Candidates> peek(int[] slots, int top, List<int[]> named, double temperature) {
         named.forEach(tokens -> policy.requireKnown(Arrays.stream(tokens).asLongStream()));
-        int listed = Math.min(top, policy.shape().vocabulary());
+        int listed = Math.min(top, rules.vocabulary());
         SamplingSettings settings = new SamplingSettings(temperature, 0, 1, 0, 1);
         Candidates[] candidates = new Candidates[slots.length];
         inParts(slots, (part, scope) -> {
             PtNDArray logits = step.logits(part.order(scope, new float[slots.length], settings, isIsolated), scope);
-            List<int[]> byRow = part.byRow(named, new int[0]);
+            List<int[]> byRow = part.byRow(named::get, new int[0]);
             part.read(
                     Guidance.candidates(policy, logits, listed, byRow, settings.scoringTemperature(), scope),
                     candidates);
@@ -249,14 +256,17 @@ sealed class CachedDecoding implements DecodingSession permits PagedDecoding {
     @Override
     public Draw step(int[] slots, float[] uniforms, SamplingSettings settings, List<Bias> biases) {
         biases.forEach(bias -> policy.requireKnown(Arrays.stream(bias.tokens()).asLongStream()));
-        boolean isBiased = biases.stream().anyMatch(bias -> bias.tokens().length > 0);
+        boolean isPlain = rules.isEmpty() && biases.stream().allMatch(bias -> bias.tokens().length == 0);
+        IntFunction<SlotRules.Row> rows = i -> rules.row(slots[i], biases.isEmpty() ? Bias.NONE : biases.get(i));
         Draw draw = new Draw(
                 new int[slots.length], new float[slots.length], new float[slots.length], new float[slots.length]);
         inParts(slots, (part, scope) -> {
             DecodingStep.Order order = part.order(scope, uniforms, settings, isIsolated);
-            PtNDArray out = isBiased ? step.run(order, part.byRow(biases, Bias.NONE), scope) : step.run(order, scope);
+            PtNDArray out =
+                    isPlain ? step.run(order, scope) : step.run(order, part.byRow(rows, SlotRules.Row.IDLE), scope);
             part.read(Tensors.floats(out), draw);
         });
+        IntStream.range(0, slots.length).forEach(i -> rules.endsIn(slots[i], draw.tokens()[i]));
         return draw;
     }
 

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.waggle.common.data.SamplingSettings;
-import org.waggle.common.spi.DecodingSession.Bias;
 import org.waggle.executor.engine.Padding;
 import org.waggle.executor.engine.decoding.SessionModel.Fed;
 import org.waggle.executor.engine.runtime.Tensors;
@@ -28,6 +27,7 @@ final class DecodingStep implements AutoCloseable {
     private final SessionModel model;
     private final SlotCache cache;
     private final Batching batching;
+    private final SlotRules rules;
     private final PtNDManager manager;
     private final PtNDArray ends;
     private final PtNDArray none;
@@ -72,11 +72,18 @@ final class DecodingStep implements AutoCloseable {
     }
 
     /** Creates the step of a session whose completions stop at the tokens in {@code ends}. */
-    DecodingStep(GeneratingPolicy policy, SessionModel model, SlotCache cache, Batching batching, int[] ends) {
+    DecodingStep(
+            GeneratingPolicy policy,
+            SessionModel model,
+            SlotCache cache,
+            Batching batching,
+            int[] ends,
+            SlotRules rules) {
         this.policy = policy;
         this.model = model;
         this.cache = cache;
         this.batching = batching;
+        this.rules = rules;
         this.manager = policy.scope();
         this.ends = policy.onDevice(Tensors.longs(manager, ends, ends.length));
         this.none = policy.onDevice(Tensors.longs(manager, new int[0], 0));
@@ -126,16 +133,18 @@ final class DecodingStep implements AutoCloseable {
         return model.feed(order::fed, weights -> {
             Map<String, PtNDArray> tables = cache.stepTables(order.extents(), order.used(), scope);
             try (TorchArguments arguments = feeding(order, order.used(), weights, tables, scope)) {
-                return policy.decoding().logits(arguments.tensor(order.feed()), scope);
+                return policy.decoding().logits(arguments.tensor(order.feed()).integer(rules.vocabulary()), scope);
             }
         });
     }
 
-    /** Like {@link #run(Order, PtNDManager)}, with a logit bias for each row, [rows]. Never uses a CUDA graph. */
-    PtNDArray run(Order order, List<Bias> biases, PtNDManager scope) {
+    /** Like {@link #run(Order, PtNDManager)}, with a bias and rules for each row, [rows]. Never uses a CUDA graph. */
+    PtNDArray run(Order order, List<SlotRules.Row> rows, PtNDManager scope) {
         PtNDArray out = Tensors.empty(scope, DataType.FLOAT32, DRAWN, order.rows());
         try (TorchArguments arguments = new TorchArguments()) {
-            Guidance.addBiases(biases, arguments.tensor(logits(order, scope)), scope);
+            Guidance.addBiases(
+                    rows.stream().map(SlotRules.Row::bias).toList(), arguments.tensor(logits(order, scope)), scope);
+            Guidance.addRules(rows, rules.penalty(), arguments, scope);
             policy.decode(
                     "biased_step",
                     sampling(order, arguments, scope).tensor(order.feed()).tensor(out));
@@ -155,7 +164,7 @@ final class DecodingStep implements AutoCloseable {
 
     private TorchArguments sampling(Order order, TorchArguments arguments, PtNDManager scope) {
         arguments.tensor(order.early() ? ends : none);
-        TokenFilter.of(order.settings(), policy.shape().vocabulary()).addTo(arguments, scope);
+        TokenFilter.of(order.settings(), rules.vocabulary()).addTo(arguments, scope);
         return arguments;
     }
 

@@ -35,6 +35,14 @@ final class Guidance {
                 .tensor(Tensors.floats(scope, shifts.array(), shifts.capacity()));
     }
 
+    /** Appends the fields of {@code Rules} in guidance.py. */
+    static void addRules(List<SlotRules.Row> rows, double penalty, TorchArguments arguments, PtNDManager scope) {
+        arguments
+                .tensor(pairs(rows.stream().map(SlotRules.Row::repeated).toList(), scope))
+                .real(penalty)
+                .tensor(pairs(rows.stream().map(SlotRules.Row::suppressed).toList(), scope));
+    }
+
     /**
      * Returns each row's {@code top} most likely tokens, followed by the tokens that {@code named} lists for the row.
      */

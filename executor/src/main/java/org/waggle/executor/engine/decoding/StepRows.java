@@ -6,6 +6,7 @@ import java.nio.FloatBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.spi.DecodingSession.Candidates;
@@ -85,10 +86,10 @@ final class StepRows {
         }
     }
 
-    /** Reorders per-slot values into one value per row of this range. Idle rows get {@code idle}. */
-    <T> List<T> byRow(List<T> bySlot, T idle) {
+    /** Returns one value per row of this range, given those of the slots by index. Idle rows get {@code idle}. */
+    <T> List<T> byRow(IntFunction<T> bySlot, T idle) {
         List<T> values = new ArrayList<>(Collections.nCopies(rows, idle));
-        IntStream.of(own).forEach(i -> values.set(row(i), bySlot.get(i)));
+        IntStream.of(own).forEach(i -> values.set(row(i), bySlot.apply(i)));
         return values;
     }
 

@@ -13,6 +13,8 @@ import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.DecodingSpec;
 import org.waggle.executor.engine.EmbeddedImage;
 import org.waggle.executor.engine.FrozenSource;
+import org.waggle.executor.engine.KvCache;
+import org.waggle.executor.engine.LogitRules;
 import org.waggle.executor.engine.NativeModel;
 import org.waggle.executor.engine.Policy;
 import org.waggle.executor.engine.Policy.ShownImages;
@@ -30,9 +32,15 @@ import org.waggle.executor.text.tokenizer.Tokenizer;
  * @param policy the loaded weights
  * @param prompts encodes problems as token ids; not closed with the policy
  * @param tower embeds images, if the model reads any; empty unless {@link #with} has added it
+ * @param rules what its decoding sessions do to the logits; none unless {@link #with} has added them
  */
-public record OpenPolicy(ModelSpec spec, Policy policy, Prompts prompts, Optional<ImageTower> tower)
+public record OpenPolicy(ModelSpec spec, Policy policy, Prompts prompts, Optional<ImageTower> tower, LogitRules rules)
         implements NativeModel {
+    /** Creates a policy that samples from the unchanged model. */
+    public OpenPolicy(ModelSpec spec, Policy policy, Prompts prompts, Optional<ImageTower> tower) {
+        this(spec, policy, prompts, tower, LogitRules.NONE);
+    }
+
     /** Opens a model; the weights are read once. */
     public static OpenPolicy of(ModelSpec spec, ComputeSettings settings, WeightSource weights) {
         return new OpenPolicy(
@@ -59,22 +67,27 @@ public record OpenPolicy(ModelSpec spec, Policy policy, Prompts prompts, Optiona
 
     /** Opens a decoding session, which the caller closes; see {@link DecodingSpec}. */
     public DecodingSession decoding(int slots, int maxLength) {
-        return policy.session(new DecodingSpec(tokenizer(), slots, maxLength));
+        return policy.session(new DecodingSpec(tokenizer(), slots, maxLength, KvCache.NO_LIMIT, rules));
     }
 
     /** Opens the model {@code other} by applying its adapter to this base model. */
     public OpenPolicy adapted(ModelSpec other, Lora lora, WeightSource weights) {
-        return new OpenPolicy(other, policy.adapted(lora, weights), prompts, tower);
+        return new OpenPolicy(other, policy.adapted(lora, weights), prompts, tower, rules);
     }
 
     /** Returns a view whose chat template uses the current date, for inference on the user's prompts. */
     public OpenPolicy today() {
-        return new OpenPolicy(spec, policy, prompts.today(), tower);
+        return new OpenPolicy(spec, policy, prompts.today(), tower, rules);
     }
 
     /** Returns a view that embeds images with this tower. */
     public OpenPolicy with(ImageTower other) {
-        return new OpenPolicy(spec, policy, prompts, Optional.of(other));
+        return new OpenPolicy(spec, policy, prompts, Optional.of(other), rules);
+    }
+
+    /** Returns a view that samples with these rules. */
+    public OpenPolicy with(LogitRules other) {
+        return new OpenPolicy(spec, policy, prompts, tower, other);
     }
 
     /**
@@ -83,7 +96,7 @@ public record OpenPolicy(ModelSpec spec, Policy policy, Prompts prompts, Optiona
      */
     public OpenPolicy readingTokensOf(ModelSpec other) {
         ImageProcessor processor = new ImageProcessor(ImageProcessor.replaced(spec.files(), other.files()));
-        return new OpenPolicy(spec, policy, prompts.with(processor), tower);
+        return new OpenPolicy(spec, policy, prompts.with(processor), tower, rules);
     }
 
     /**

@@ -164,8 +164,8 @@ public record SlotPlanner(int min, int max, Precision precision, GpuShare share,
         long tower =
                 loadsTower ? ImageTower.gpuBytes(policy.prompts().processor().vision(), precision) : 0;
         return inTurn(plan(policy.spec().shape(), demand, tower), plan -> {
-            DecodingSpec spec =
-                    new DecodingSpec(policy.tokenizer(), plan.slots(), demand.tokens(), plan.cacheMib() * KvCache.MIB);
+            DecodingSpec spec = new DecodingSpec(
+                    policy.tokenizer(), plan.slots(), demand.tokens(), plan.cacheMib() * KvCache.MIB, policy.rules());
             try (DecodingSession session = policy.policy().session(spec)) {
                 return work.apply(ImageSession.of(policy, session, requests));
             }
