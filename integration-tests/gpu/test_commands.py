@@ -2,6 +2,7 @@
 
 import json
 import re
+import shutil
 import sys
 from pathlib import Path
 
@@ -163,6 +164,20 @@ def test_generate(computing, options):
 
     assert actual == expected
     assert len(actual) > 8
+
+
+@pytest.mark.parametrize("options", [[], ["--samples", 3, "--temperature", 0.7, "--top-k", 3]], ids=["greedy", "sampled"])
+def test_generate_applies_the_models_generation_settings(computing, options, tmp_path):
+    model = shutil.copytree(reference("qwen3-yarn"), tmp_path / "model")
+    command = ["generate", model, "1+2=", *options, "--max-tokens", 8]
+    plain, _ = on_both(computing, *command, spark=False)
+    settings = {"repetition_penalty": 1.5, "suppress_tokens": [*range(10, 99, 2)], "begin_suppress_tokens": [*range(30)]}
+    (model / "generation_config.json").write_text(json.dumps(settings))
+
+    actual, expected = on_both(computing, *command, spark=False)
+
+    assert actual == expected
+    assert actual != plain
 
 
 def test_generate_searches_with_a_reward_model(computing):

@@ -25,6 +25,7 @@ import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.run.memory.inference.InferencePlan;
 import org.waggle.driver.run.memory.inference.MemoryAdvice;
 import org.waggle.driver.run.memory.inference.SharedGpu;
+import org.waggle.executor.engine.LogitRules;
 import org.waggle.executor.model.policy.OpenPolicy;
 import org.waggle.executor.model.policy.PolicyCache;
 import org.waggle.executor.model.policy.SlotPlanner;
@@ -43,6 +44,7 @@ final class RowsWithColumns implements Iterator<Row> {
 
     private final Iterator<Row> rows;
     private final Work work;
+    private final LogitRules rules;
     private final PolicyCache.Held<OpenPolicy> held;
     private final InferencePlan plan;
     private final SlotPlanner slots;
@@ -130,6 +132,7 @@ final class RowsWithColumns implements Iterator<Row> {
         layout.finished().add(0L);
         this.rows = rows;
         this.work = work;
+        this.rules = model.rules();
         SharedModels models = SharedModels.ofProcess();
         this.plan = InferencePlan.of(model, SharedGpu.ofTask())
                 .guidedBy(work.components(), models.host().storage());
@@ -177,7 +180,8 @@ final class RowsWithColumns implements Iterator<Row> {
                 refusals.add(e.reason());
             }
         }
-        Iterator<List<Result>> results = plan.run(work.advice(), () -> work.of(held.model(), inputs, slots))
+        Iterator<List<Result>> results = plan.run(
+                        work.advice(), () -> work.of(held.model().with(rules), inputs, slots))
                 .iterator();
         layout.finished().add((long) taken.size());
         for (int i = 0; i < taken.size(); i++) {

@@ -44,12 +44,12 @@ class UnreadModelPartsTest {
 
     @Test
     void generateNamesEachIgnoredSettingInOneHint() throws IOException {
-        generation("{\"eos_token_id\": 2, \"stop_strings\": [\"A\"], \"repetition_penalty\": 1.1}");
+        generation("{\"eos_token_id\": 2, \"stop_strings\": [\"A\"], \"repetition_penalty\": 1.1, \"num_beams\": 4}");
 
         Said said = Said.to("", "generate", model.toString(), "3 + 4", "--max-tokens", "2");
 
         assertThat(said.code()).as(said.err()).isZero();
-        assertThat(said.err()).containsOnlyOnce("hint: the model sets repetition_penalty 1.1 in its");
+        assertThat(said.err()).containsOnlyOnce("hint: the model sets num_beams 4 in its");
     }
 
     @Test

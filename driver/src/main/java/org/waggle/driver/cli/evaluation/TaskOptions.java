@@ -25,6 +25,7 @@ import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Sampler;
 import org.waggle.driver.cli.option.EnvironmentOption;
 import org.waggle.driver.cli.option.GenerationOptions;
+import org.waggle.driver.cli.option.ModelOptions;
 import org.waggle.driver.cli.option.RecipeOptions;
 import org.waggle.driver.cli.option.TimeoutOption;
 import org.waggle.driver.cli.option.YamlArgument;
@@ -163,10 +164,12 @@ final class TaskOptions {
 
     /** Returns the sampling settings. As in training, a completion gets at most half the context by default. */
     SamplingSettings settings(ModelSpec model) {
-        return environment.isGiven()
+        GenerationSettings generation = GenerationSettings.of(model.files());
+        SamplingSettings settings = environment.isGiven()
                 ? sampling.ofEpisodes(model, 1)
-                : sampling.settings(
-                        GenerationSettings.of(model.files()), model.text().maxPositions() / 2, 1);
+                : sampling.settings(generation, model.text().maxPositions() / 2, 1);
+        generation.ignoredByEvaluation(settings).ifPresent(ModelOptions::printHint);
+        return settings;
     }
 
     /** Reads the sampler, if there is one. Only {@code --sampler-reward} guides it, so it never sees the answers. */

@@ -169,6 +169,7 @@ public final class GenerateCommand implements Callable<Integer> {
         try (InferenceGenerator open = open(isChat() ? saved.chat(system, Map.of()) : saved.plain())) {
             SamplingSettings settings =
                     sampling.settings(open.generation(), open.remainingContext(problems), search.areGiven() ? 1 : 0);
+            open.generation().ignoredBy(settings).ifPresent(ModelOptions::printHint);
             Seed draws = new Seed(seed).at("generate");
             if (search.areGiven()) {
                 SamplerRunner runner = search.read(open.policy().spec(), settings, samples, draws);
@@ -238,6 +239,7 @@ public final class GenerateCommand implements Callable<Integer> {
                 InferenceGenerator open = open(saved.chat(system, Map.of()))) {
             Seed draws = new Seed(seed).at("generate");
             SamplingSettings settings = sampling.ofEpisodes(open.policy().spec(), 0);
+            open.generation().ignoredBy(settings).ifPresent(ModelOptions::printHint);
             EpisodeRunner runner = named.runner(spark);
             printEpisodes(guided(
                     plan,

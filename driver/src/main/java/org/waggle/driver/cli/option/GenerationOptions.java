@@ -91,7 +91,7 @@ public final class GenerationOptions {
     private SamplingSettings withLength(GenerationSettings generation, int length, double usual) {
         JsonNode values = generation.values();
         JsonNode model = values.path("do_sample").asBoolean() ? values : values.path("");
-        SamplingSettings settings = new SamplingSettings(
+        return new SamplingSettings(
                 temperature != null ? temperature : model.path("temperature").asDouble(model.isObject() ? 1 : usual),
                 topK != null ? topK : model.path("top_k").asInt(0),
                 topP != null ? topP : model.path("top_p").asDouble(1),
@@ -99,8 +99,6 @@ public final class GenerationOptions {
                 0,
                 maxTokens != null ? maxTokens : length,
                 stop.isEmpty() ? generation.stopStrings() : stop);
-        generation.ignoredBy(settings).ifPresent(ModelOptions::printHint);
-        return settings;
     }
 
     private static int fitting(GenerationSettings generation, int room) {

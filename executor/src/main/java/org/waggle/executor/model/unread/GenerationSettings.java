@@ -14,6 +14,7 @@ import org.waggle.common.spi.Evaluator;
 import org.waggle.common.storage.Json;
 import org.waggle.common.warning.Warning;
 import org.waggle.common.warning.WarningKind;
+import org.waggle.executor.engine.LogitRules;
 import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.text.tokenizer.Tokenizer;
 import org.waggle.executor.text.tokenizer.UntrustedJson;
@@ -28,6 +29,9 @@ import org.waggle.executor.text.tokenizer.UntrustedJson;
 public record GenerationSettings(String file, JsonNode values) {
     private static final int SHOWN_CHARACTERS = 60;
     private static final String STOP_STRINGS = "stop_strings";
+    private static final String REPETITION_PENALTY = "repetition_penalty";
+    private static final String SUPPRESSED = "suppress_tokens";
+    private static final String SUPPRESSED_FIRST = "begin_suppress_tokens";
 
     private static final Set<String> HARMLESS = keys(
             // Applied, or replaced by an option of every command that samples.
@@ -80,8 +84,13 @@ public record GenerationSettings(String file, JsonNode values) {
                 : of(model.files()).ignored(uses, PENALTIES::contains).stream().toList();
     }
 
-    /** Reports the settings that are ignored when sampling with the given ones. */
+    /** Reports the settings that inference ignores when it samples with the given ones and the {@link #rules}. */
     public Optional<Warning> ignoredBy(SamplingSettings sampling) {
+        return ignored(List.of(sampling), this::isRule);
+    }
+
+    /** Reports the settings that an evaluation ignores, which samples from the unchanged model as training does. */
+    public Optional<Warning> ignoredByEvaluation(SamplingSettings sampling) {
         return ignored(List.of(sampling), key -> false);
     }
 
@@ -111,6 +120,31 @@ public record GenerationSettings(String file, JsonNode values) {
                 .map(JsonNode::asText)
                 .filter(text -> !text.isEmpty())
                 .toList();
+    }
+
+    /** Returns what inference does to the logits. A malformed value is left out, and reported as ignored. */
+    public LogitRules rules() {
+        return new LogitRules(
+                LogitRules.NONE.vocabulary(),
+                isRule(REPETITION_PENALTY) ? values.path(REPETITION_PENALTY).doubleValue() : 1,
+                tokens(SUPPRESSED),
+                tokens(SUPPRESSED_FIRST));
+    }
+
+    private List<Integer> tokens(String key) {
+        return isRule(key)
+                ? Json.elements(values.path(key)).map(JsonNode::intValue).toList()
+                : List.of();
+    }
+
+    private boolean isRule(String key) {
+        JsonNode value = values.path(key);
+        return switch (key) {
+            case REPETITION_PENALTY -> value.isNumber() && value.floatValue() > 0 && Float.isFinite(value.floatValue());
+            case SUPPRESSED, SUPPRESSED_FIRST ->
+                value.isArray() && Json.elements(value).allMatch(JsonNode::isInt);
+            default -> false;
+        };
     }
 
     private boolean isSetting(String key) {

@@ -26,7 +26,7 @@ import org.waggle.executor.rollout.CollectedRollout;
  */
 public record InferenceGenerator(OpenPolicy policy) implements AutoCloseable {
     /**
-     * Opens a language model on all CPU cores, or on a GPU.
+     * Opens a language model on all CPU cores, or on a GPU. It samples with the model's {@link InferenceModel#rules}.
      *
      * @param hints receives the hints about the model
      * @throws RunException if it has no LM head
@@ -34,7 +34,8 @@ public record InferenceGenerator(OpenPolicy policy) implements AutoCloseable {
     public static InferenceGenerator open(InferenceModel model, OptionalInt gpu, Consumer<Warning> hints) {
         model.requireLanguageModel();
         model.model().hints().forEach(hints);
-        return new InferenceGenerator(model.open(gpu, Runtime.getRuntime().availableProcessors()));
+        return new InferenceGenerator(
+                model.open(gpu, Runtime.getRuntime().availableProcessors()).with(model.rules()));
     }
 
     /** Returns a generator for the same model whose chat template uses the current date. */

@@ -17,6 +17,7 @@ import org.waggle.common.recipe.resolve.CompletionLimits;
 import org.waggle.common.recipe.resolve.StoredPrompts;
 import org.waggle.executor.engine.Activations;
 import org.waggle.executor.engine.ComputeSettings;
+import org.waggle.executor.engine.LogitRules;
 import org.waggle.executor.engine.config.ClassifierConfig;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.QuantizedModels;
@@ -67,6 +68,11 @@ public record InferenceModel(
     /** Returns the stop strings of the model's generation settings. */
     public List<String> stopStrings() {
         return GenerationSettings.of(spec().files()).stopStrings();
+    }
+
+    /** Returns what the model's generation settings do to its logits. */
+    public LogitRules rules() {
+        return GenerationSettings.of(spec().files()).rules();
     }
 
     /** Returns whether this is a reward model with one output, or with an ensemble of heads. */

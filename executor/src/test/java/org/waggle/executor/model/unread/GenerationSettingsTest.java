@@ -10,6 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.warning.Warning;
+import org.waggle.executor.engine.LogitRules;
 
 /** Which values have an effect is taken from {@code generation/utils.py} of transformers 5.27. */
 class GenerationSettingsTest {
@@ -18,8 +19,9 @@ class GenerationSettingsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "repetition_penalty 1.1",
-                "suppress_tokens [5,6]",
+                "repetition_penalty 0",
+                "repetition_penalty \"high\"",
+                "suppress_tokens [\"a\"]",
                 "bad_words_ids [[5]]",
                 "forced_bos_token_id 0",
                 "min_new_tokens 1",
@@ -43,6 +45,25 @@ class GenerationSettingsTest {
                  "_from_model_config": true, "transformers_version": "4.51.0", "length_penalty": 2.0,
                  "repetition_penalty": 1.0, "num_beams": 1, "min_length": 0, "suppress_tokens": [],
                  "bad_words_ids": null, "token_healing": false}""")).isEmpty();
+    }
+
+    @Test
+    void inferenceAppliesThePenaltyAndSuppressedTokensAndAnEvaluationReportsThem() {
+        GenerationSettings settings = GenerationSettings.of(Map.of(
+                FILE, "{\"repetition_penalty\": 1.1, \"suppress_tokens\": [5, 6], \"begin_suppress_tokens\": [7]}"));
+        SamplingSettings greedy = new SamplingSettings(0, 0, 1, 0, 8);
+
+        assertThat(settings.rules()).isEqualTo(new LogitRules(Integer.MAX_VALUE, 1.1, List.of(5, 6), List.of(7)));
+        assertThat(settings.ignoredBy(greedy)).isEmpty();
+        assertThat(settings.ignoredByEvaluation(greedy).orElseThrow().message())
+                .contains("repetition_penalty 1.1, suppress_tokens [5,6], begin_suppress_tokens [7]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"{}", "{\"repetition_penalty\": null}", "{\"repetition_penalty\": -1, \"suppress_tokens\": 5}"})
+    void absentAndMalformedValuesMakeNoRule(String json) {
+        assertThat(GenerationSettings.of(Map.of(FILE, json)).rules()).isEqualTo(LogitRules.NONE);
     }
 
     @Test
