@@ -109,7 +109,7 @@ def head_rows(head: Head) -> int:
 
 
 def shared_targets(targets: Tensor, head: Head, teacher: Teacher) -> Tensor:
-    """A row of padding that the policy has sampled, and that the teacher lacks, is scored as the last shared one."""
+    """A recorded completion may have a row of padding that the teacher lacks. It is scored as the last shared one."""
     rows = head_rows(teacher.head)
     return targets.clamp(max=rows - 1) if rows < head_rows(head) else targets
 

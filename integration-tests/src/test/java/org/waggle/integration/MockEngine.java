@@ -23,6 +23,7 @@ import org.waggle.common.spi.Sampler;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.engine.ComputeSettings;
+import org.waggle.executor.engine.LogitRules;
 import org.waggle.executor.learn.gradient.TrainerScores;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.ModelFolder;
@@ -109,7 +110,7 @@ final class MockEngine implements AutoCloseable {
                 new Seed(request.path("seed").longValue()),
                 0);
         Completion completion = CollectedRollout.of(
-                        policy,
+                        policy.with(rules(request)),
                         List.of(one),
                         settings(request, contextLength - prompt.length),
                         SlotPlanner.fixed(1),
@@ -130,6 +131,15 @@ final class MockEngine implements AutoCloseable {
             choice.put("prompt_logprobs", scored);
         }
         return Optional.of(choice);
+    }
+
+    /** Waggle sends a bias only to suppress tokens. */
+    private static LogitRules rules(JsonNode request) {
+        List<Integer> suppressed = request.path("logit_bias").properties().stream()
+                .filter(bias -> bias.getValue().intValue() == -100)
+                .map(bias -> Integer.valueOf(bias.getKey()))
+                .toList();
+        return new LogitRules(LogitRules.NONE.vocabulary(), 1, suppressed, List.of());
     }
 
     private static SamplingSettings settings(JsonNode request, int room) {

@@ -15,6 +15,7 @@ import org.waggle.common.spi.Generator;
 import org.waggle.common.spi.Sampler;
 import org.waggle.common.spi.Task;
 import org.waggle.executor.call.guard.Guarded;
+import org.waggle.executor.engine.LogitRules;
 import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.policy.OpenPolicy;
 import org.waggle.executor.model.policy.SlotPlanner;
@@ -30,6 +31,7 @@ import org.waggle.executor.prompt.image.ProblemImages;
  * @param drawSeed sampling seed; a token's seed is derived from it by (step, node, problem's index in the batch,
  *     sample, token)
  * @param slots chooses the number of sequences decoded at once
+ * @param vocabulary ids from this one on are never sampled; see {@link LogitRules#vocabulary}
  * @param scorer scores candidates; null unless the sampler uses rewards
  */
 public record RolloutWorker(
@@ -39,12 +41,20 @@ public record RolloutWorker(
         Seed runSeed,
         Seed drawSeed,
         SlotPlanner slots,
+        int vocabulary,
         @Nullable CandidateScorer scorer)
         implements Serializable {
+    /** The {@link #vocabulary} that leaves out no id. */
+    public static final int ALL_TOKENS = Integer.MAX_VALUE;
 
     /** Samples the groups from a loaded policy, and returns them in request order. */
     public List<Group> run(OpenPolicy policy, long version, List<RolloutRequest> wanted) {
-        return sampling().run(policy, version, ids(wanted), requests(policy.spec(), policy.prompts(), wanted));
+        return sampling()
+                .run(
+                        policy.with(LogitRules.within(vocabulary)),
+                        version,
+                        ids(wanted),
+                        requests(policy.spec(), policy.prompts(), wanted));
     }
 
     /** Samples the groups from a generator, without loading the model's weights. */

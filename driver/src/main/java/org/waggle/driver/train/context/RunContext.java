@@ -24,6 +24,7 @@ import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Sampler;
 import org.waggle.common.spi.Task;
 import org.waggle.driver.spark.GatherRdd;
+import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.LanePins;
 import org.waggle.driver.spark.OnlyProcess;
 import org.waggle.driver.spark.TaskResources;
@@ -36,9 +37,11 @@ import org.waggle.executor.call.guard.Guarded;
 import org.waggle.executor.engine.ActivationReuse;
 import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.rollout.GroupSampler;
+import org.waggle.executor.rollout.RolloutWorker;
 import org.waggle.executor.rollout.SingleTurns;
 import org.waggle.executor.rollout.episode.Episodes;
 import org.waggle.executor.rollout.inference.EpisodeRunner;
+import org.waggle.executor.rollout.inference.ReferenceModel;
 import org.waggle.executor.rollout.vllm.Fleet;
 
 /**
@@ -239,6 +242,20 @@ public record RunContext(
      */
     public <C extends Component> Guarded<C> guarded(String axis, C component, PhaseRecipe phase) {
         return Guarded.of(axis, component, phase.name(), engine().componentTimeoutSeconds());
+    }
+
+    /**
+     * Returns the number of leading ids that a phase may sample. A student is compared with its teacher over the rows
+     * that both have, so it samples from those. Reads the teacher's small files.
+     */
+    public int sampledVocabulary(PhaseRecipe phase) {
+        return ReferenceModel.of(phase.reference(), engine())
+                .filter(teacher -> phase.divergence().isPresent())
+                .map(teacher -> teacher.read(HadoopSettings.storage(spark))
+                        .spec()
+                        .text()
+                        .vocabulary())
+                .orElse(RolloutWorker.ALL_TOKENS);
     }
 
     /** Returns the storage level for the next version of the optimizer state. */

@@ -4,6 +4,7 @@ import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.waggle.common.data.Group;
@@ -38,9 +39,11 @@ public final class Deployment implements Serializable {
         List<Replica> usable = new ArrayList<>(List.of(replicas));
         // Lanes with few requests would otherwise all use the first servers.
         Collections.rotate(usable, requests.get(0).group().ordinal());
+        Map<Integer, Integer> bias =
+                PaddingBias.of(worker.vocabulary(), spec.text().vocabulary());
         List<String> failures = new ArrayList<>();
         while (!usable.isEmpty()) {
-            try (ServerGenerator generator = new ServerGenerator(usable, spec, concurrency)) {
+            try (ServerGenerator generator = new ServerGenerator(usable, spec, bias, concurrency)) {
                 List<Group> groups = worker.run(spec, generator, version, requests);
                 usable.retainAll(generator.working());
                 // A restarted server rejects an adapter's name, but serves its initial full weights without an error.

@@ -111,10 +111,13 @@ record Replica(VllmServer server, String model, Publication publication, ProbeCh
      * Samples one turn. The server reports only log-probabilities after temperature and filters, so these also stand in
      * for the unfiltered values. Entropies are NaN.
      */
-    Completion sample(GeneratorLoop.Turn turn, ModelSpec spec, Tokenizer tokenizer) {
+    Completion sample(GeneratorLoop.Turn turn, ModelSpec spec, Tokenizer tokenizer, Map<Integer, Integer> bias) {
         SamplingSettings settings = turn.settings();
         Map<String, Object> request = request(turn.context(), settings, turn.seed());
         request.put("stop_token_ids", tokenizer.ends());
+        if (!bias.isEmpty()) {
+            request.put("logit_bias", bias);
+        }
         JsonNode choice = server.complete(request);
         int[] tokens = tokens(choice, spec.text().vocabulary());
         StopRule stop = new StopRule(settings, tokenizer::ends, tokenizer::decode);

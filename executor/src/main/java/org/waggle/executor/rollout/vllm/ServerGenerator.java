@@ -32,6 +32,7 @@ final class ServerGenerator extends GeneratorLoop implements AutoCloseable {
 
     private final ModelSpec spec;
     private final Tokenizer tokenizer;
+    private final Map<Integer, Integer> bias;
     private final List<Route> routes = new ArrayList<>();
     private final Map<Integer, Route> routeOfSequence = new HashMap<>();
     private final Queue<Turn> unrouted = new ArrayDeque<>();
@@ -42,8 +43,9 @@ final class ServerGenerator extends GeneratorLoop implements AutoCloseable {
     /** A working server, and its unfinished turns by sequence. */
     private record Route(Replica replica, ExecutorService pool, Map<Integer, Turn> turns) {}
 
-    /** Sends at most {@code concurrency} requests at a time to each replica. */
-    ServerGenerator(List<Replica> replicas, ModelSpec spec, int concurrency) {
+    /** Sends at most {@code concurrency} requests at a time to each replica, all with a logit bias by token. */
+    ServerGenerator(List<Replica> replicas, ModelSpec spec, Map<Integer, Integer> bias, int concurrency) {
+        this.bias = bias;
         this.spec = spec;
         this.tokenizer = TokenizerCache.prompts(spec).tokenizer();
         this.concurrency = concurrency;
@@ -88,7 +90,7 @@ final class ServerGenerator extends GeneratorLoop implements AutoCloseable {
     private void send(Route route, Turn turn) {
         routeOfSequence.put(turn.sequence(), route);
         route.turns().put(turn.sequence(), turn);
-        FutureTask<Completion> request = new FutureTask<>(() -> route.replica().sample(turn, spec, tokenizer));
+        FutureTask<Completion> request = new FutureTask<>(() -> route.replica().sample(turn, spec, tokenizer, bias));
         route.pool().execute(() -> {
             request.run();
             post(() -> receive(route, turn, request));

@@ -50,7 +50,7 @@ class TeacherTest {
                 .flatMap(beta -> Stream.of(Arguments.of(SCALED, CAPPED, beta), Arguments.of(CAPPED, SCALED, beta)));
     }
 
-    /** Either model may have the longer padding, from which the policy may have sampled. */
+    /** Either model may have the longer padding, which a recorded completion may contain. */
     @ParameterizedTest
     @CsvSource({"37, 45, 0.0", "45, 37, 0.3", "45, 37, 1.0"})
     void rowsOfPaddingThatOneModelLacksAreLeftOut(int own, int others, double beta) {

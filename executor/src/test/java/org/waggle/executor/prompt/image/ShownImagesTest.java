@@ -133,7 +133,8 @@ class ShownImagesTest {
 
     private static List<Group> sampled(OpenPolicy policy, int samples) {
         SingleTurns sampler = new SingleTurns(new Guarded<>("sampler", new PlainSampler(Examples.SAMPLING), 600));
-        return new RolloutWorker(TASK, Split.TRAIN, sampler, SEED, SEED, SlotPlanner.fixed(2), null)
+        return new RolloutWorker(
+                        TASK, Split.TRAIN, sampler, SEED, SEED, SlotPlanner.fixed(2), RolloutWorker.ALL_TOKENS, null)
                 .run(
                         policy,
                         0,

@@ -119,6 +119,7 @@ class EpisodesTest {
                 new Seed(1),
                 new Seed(2),
                 SlotPlanner.fixed(4),
+                RolloutWorker.ALL_TOKENS,
                 null);
         RolloutRequest request = new RolloutRequest(new GroupId(1, 0, 0), 0, 0, samples, 0);
         return worker.run(MODEL, new ScriptedPolicy(TOKENIZER, turns), 0, List.of(request))

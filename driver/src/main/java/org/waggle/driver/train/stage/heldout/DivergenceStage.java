@@ -76,6 +76,7 @@ public record DivergenceStage(RunContext context, PhaseRecipe phase, Policies po
                 context.seed(),
                 context.seed().at("validation"),
                 SlotPlanner.fixed(context.engine()),
+                context.sampledVocabulary(phase),
                 null);
     }
 

@@ -129,6 +129,7 @@ public final class EvaluationStage {
                 context.seed(),
                 seed,
                 slots.atLeast(sampler.slotsNeeded()),
+                RolloutWorker.ALL_TOKENS,
                 sampler.usesRewards() ? ScoreWorker.summing(channels, sampler.rewardChannel()) : null);
         EvaluationWorker worker =
                 new EvaluationWorker(new Guarded<>("evaluator " + name, evaluator, timeout), channels);

@@ -67,6 +67,7 @@ public final class PreviewStage {
                 context.seed(),
                 context.seed().at("preview"),
                 SlotPlanner.fixed(Math.min(prompts(), context.engine().slots())),
+                RolloutWorker.ALL_TOKENS,
                 null);
         context.describe("step %d · preview".formatted(step));
         List<ArrowBatch> batches =
