@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
+import java.util.Set;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.checkpoint.CheckpointStore;
 import org.waggle.common.checkpoint.Lease;
@@ -66,7 +66,7 @@ record JobCheckpoints(Storage storage, RunFolder folder, JobRecipe recipe, Lease
                 Instant.now().toString(),
                 files,
                 JsonNodeFactory.instance.objectNode()));
-        store.prune(recipe.checkpoints().keepLast(), OptionalInt.empty());
+        store.prune(recipe.checkpoints().keepLast(), Set.of());
     }
 
     private static byte[] json(Record state) {
