@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -98,7 +98,7 @@ abstract class StorageContract {
 
         assertThat(store.latestIntact(warnings::add)).contains(first);
         assertThat(warnings).hasSize(1).first().asString().contains("policy/model.safetensors is corrupt");
-        store.prune(1, OptionalInt.empty());
+        store.prune(1, Set.of());
         assertThat(names(run.checkpoints())).containsExactly("step-000020", "step-000030");
     }
 

@@ -135,6 +135,7 @@ final class ExampleComponents {
                     new Preprocessing.Standard()),
             new HeldOut.Share(0.1),
             new HeldOut.Count(50),
+            new HeldOut.Marked(),
             new Table(
                     "sales.questions",
                     "",

@@ -99,7 +99,7 @@ class SettingTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             {type: sft, passes: -1} | Invalid passes: -1
-            {type: sft, steps: -1} | or -1 with passes > 0
+            {type: sft, steps: -2} | or -1 to follow the rows
             {type: sft, evaluate-every: 1.5} | a fraction of the phase below 1, pass or never
             {type: sft, evaluate-every: epoch} | a fraction of the phase below 1, pass or never
             {type: sft, early-stopping: {patience: 1, metric: los}} | Invalid phases.sft.early-stopping.metric: los

@@ -87,7 +87,6 @@ class ImageRolesTest {
         Recipe recipe = recipe("");
 
         assertThat(((RowTask) recipe.task()).columns()).containsOnlyKeys("prompt", "answer");
-        assertThat(((RowTask) recipe.task()).maxTokens()).isEqualTo(1024);
         assertThat(rules(recipe).notes(schema(ROW)))
                 .contains("images: the model reads no images, so it does not see column 'image'");
     }
