@@ -42,7 +42,7 @@ class AuditIT {
         assertThat(outcome.code()).as(outcome.out()).isZero();
         assertThat(outcome.out())
                 .isEqualTo(
-                        "%s: clean. 3 checkpoints, the latest after step 7; 7 steps, %d ledger entries and 128 samples"
+                        "%s: clean. 4 checkpoints, the latest after step 7; 7 steps, %d ledger entries and 128 samples"
                                         .formatted(run.root(), run.ledger().size())
                                 + " were read\n");
     }
@@ -125,7 +125,7 @@ class AuditIT {
         Waggle.Outcome outcome = audit(copy);
 
         assertThat(outcome.code()).as(outcome.out()).isZero();
-        assertThat(outcome.out()).contains("2 checkpoints, the latest after step 6");
+        assertThat(outcome.out()).contains("3 checkpoints, the latest after step 6");
     }
 
     /** What is kept of the samples agrees with the ledger, and a report shows it. */

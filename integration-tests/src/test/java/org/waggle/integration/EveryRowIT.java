@@ -97,15 +97,14 @@ class EveryRowIT {
 
     @ParameterizedTest
     @CsvSource({
-        "json, split, train, test, train, 40, 20",
-        "csv, Split, Training, TEST, , 40, 20",
-        "parquet, data_split, train, validation, test, 20, 20",
-        "orc, split, train, dev, val, 20, 40"
+        "json, split, train/test/train, 40, 20",
+        "csv, Split, Training/TEST/, 40, 20",
+        "parquet, data_split, train/validation/test, 20, 20",
+        "orc, split, train/dev/val, 20, 40"
     })
-    void rowsThatAColumnMarksAreNeverTrainedOn(
-            String format, String column, String first, String second, String third, int trained, int heldOut)
+    void rowsThatAColumnMarksAreNeverTrainedOn(String format, String column, String marks, int trained, int heldOut)
             throws IOException {
-        Path path = marked(format, column, first, second, third);
+        Path path = marked(format, column, marks.split("/", -1));
 
         String shown = data.shown("{path: '%s'}".formatted(path), "sft");
 

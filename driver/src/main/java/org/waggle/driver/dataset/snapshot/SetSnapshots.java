@@ -47,7 +47,8 @@ record SetSnapshots(Snapshot snapshot, Path folder) {
         int buckets = own.buckets(List.of(origin));
         Path target = new Path(folder, prefix(name));
         own.storage().makeFolder(target);
-        List<Part> parts = Snapshot.parts(own.written(own.validatedRows(origin, true, buckets), buckets, target));
+        List<Part> parts =
+                new BucketSummaries(own.written(own.validatedRows(origin, true, buckets), buckets, target)).parts();
         if (parts.isEmpty()) {
             throw RunException.input(
                     "Cannot evaluate on the held-out set %s: it has no usable rows (it needs the columns of the"

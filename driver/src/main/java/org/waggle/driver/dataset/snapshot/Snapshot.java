@@ -3,14 +3,11 @@ package org.waggle.driver.dataset.snapshot;
 import static org.apache.spark.sql.functions.col;
 import static org.apache.spark.sql.functions.lit;
 
-import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
@@ -29,7 +26,6 @@ import org.waggle.driver.dataset.reader.ReadFailure;
 import org.waggle.driver.dataset.reader.RowLocation;
 import org.waggle.driver.dataset.reader.SmallBatches;
 import org.waggle.driver.dataset.scan.ScanProgress;
-import org.waggle.driver.dataset.snapshot.SnapshotManifest.Dropped;
 import org.waggle.driver.dataset.snapshot.SnapshotManifest.Part;
 import org.waggle.driver.dataset.source.DataFiles;
 import org.waggle.driver.dataset.source.DataOrigin;
@@ -192,7 +188,10 @@ public record Snapshot(
         List<Row> summaries =
                 ReadFailure.translating(settings.path(), () -> writeBuckets(trained, heldOut, before, buckets, folder));
         SnapshotManifest manifest = manifest(
-                summaries, new SetSnapshots(this, folder).replacingHeldOut(parts(summaries)), all, fileSummary);
+                summaries,
+                new SetSnapshots(this, folder).replacingHeldOut(new BucketSummaries(summaries).parts()),
+                all,
+                fileSummary);
         new CountedParquet(storage, folder)
                 .requireWritten(
                         manifest.parts().stream()
@@ -303,16 +302,8 @@ public record Snapshot(
 
     private SnapshotManifest manifest(
             List<Row> summaries, List<Part> parts, List<DataOrigin> sources, List<String> fileSummary) {
-        SortedMap<RowStatus, Long> counts = new TreeMap<>();
-        SortedMap<String, Long> absent = new TreeMap<>();
-        for (Row row : summaries) {
-            if (!row.getAs(BucketFiles.COLUMN).equals("")) {
-                absent.merge(row.getAs(BucketFiles.COLUMN), row.getAs(BucketFiles.ROWS), Long::sum);
-                continue;
-            }
-            RowStatus status = RowStatus.valueOf(row.getAs(BucketFiles.STATUS));
-            counts.merge(status, row.getAs(BucketFiles.ROWS), Long::sum);
-        }
+        BucketSummaries buckets = new BucketSummaries(summaries);
+        SortedMap<RowStatus, Long> counts = buckets.counts();
         ColumnSummary columns = new ColumnSummary(settings, required, observed.merged());
         return new SnapshotManifest(
                 SnapshotManifest.VERSION,
@@ -320,8 +311,8 @@ public record Snapshot(
                 counts,
                 parts,
                 sources.stream().flatMap(source -> source.files().stream()).toList(),
-                dropped(summaries),
-                absent,
+                buckets.dropped(RowLocation.resolver(spark)),
+                buckets.absent(),
                 Stream.of(
                                 fileSummary,
                                 columns.lines(content()),
@@ -353,39 +344,12 @@ public record Snapshot(
                 .toList();
     }
 
-    /** Returns the files that the buckets' summaries list, in order. */
-    static List<Part> parts(List<Row> summaries) {
-        return summaries.stream()
-                .filter(row -> row.<Long>getAs(BucketFiles.EXAMPLES) > 0)
-                .map(row -> new Part(
-                        row.getAs(BucketFiles.FILE),
-                        row.getAs(BucketFiles.STATUS).equals(RowStatus.HELD_OUT.name()) ? Split.HELD_OUT : Split.TRAIN,
-                        row.getAs(BucketFiles.EXAMPLES),
-                        row.getAs(BucketFiles.BYTES)))
-                .sorted(Comparator.comparing(Part::file))
-                .toList();
-    }
-
     private List<String> notes() {
         return rules().map(rules -> rules.notes(observed.merged())).orElse(List.of());
     }
 
     private List<String> lengths(List<Row> summaries) {
         return model == null ? List.of() : new LengthSummary(settings, required, model, summaries).lines();
-    }
-
-    private List<Dropped> dropped(List<Row> summaries) {
-        Function<Row, String> locations = RowLocation.resolver(spark);
-        return summaries.stream()
-                .filter(row -> !row.getAs(BucketFiles.REASON).equals(""))
-                .map(row -> {
-                    Row example = row.getAs(BucketFiles.EXAMPLE);
-                    return new Dropped(
-                            row.getAs(BucketFiles.REASON),
-                            row.getAs(BucketFiles.ROWS),
-                            example == null ? "" : locations.apply(example));
-                })
-                .toList();
     }
 
     int buckets(List<DataOrigin> origins) {

@@ -1,6 +1,5 @@
 package org.waggle.driver.train.rollout;
 
-import com.google.common.base.Suppliers;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -36,7 +35,7 @@ final class RolloutRounds {
     private final RunContext context;
     private final ScoreStage scoreStage;
     private final Optional<InitialCritic> initialCritic;
-    private final Supplier<Integer> vocabulary;
+    private final int vocabulary;
 
     /** Samples and scores one round. */
     @FunctionalInterface
@@ -50,7 +49,7 @@ final class RolloutRounds {
         this.context = context;
         this.scoreStage = new ScoreStage(context);
         this.initialCritic = InitialCritic.of(phase, context);
-        this.vocabulary = Suppliers.memoize(() -> context.sampledVocabulary(phase))::get;
+        this.vocabulary = context.sampledVocabulary(phase);
     }
 
     /** Runs rounds until every node has enough completions, and merges them. */
@@ -138,7 +137,7 @@ final class RolloutRounds {
                 context.seed(node),
                 context.seed().at("rollout"),
                 SlotPlanner.fixed(context.engine()),
-                vocabulary.get(),
+                vocabulary,
                 judges.get(node).guiding(phase.sampler()).orElse(null)));
     }
 

@@ -42,7 +42,7 @@ class SplitFilesTest {
             summaries = files.finish().stream().map(SplitFilesTest::named).toList();
         }
 
-        List<Part> parts = Snapshot.parts(summaries);
+        List<Part> parts = new BucketSummaries(summaries).parts();
         SnapshotTask task = new SnapshotTask(
                 Settings.of(Map.of("prompt", "p")),
                 hadoop,
