@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 from contextlib import AbstractContextManager
+from itertools import combinations
 from pathlib import Path
 
 import pytest
@@ -37,9 +38,12 @@ def test_sixteen_tasks_copy_directly_once_each_pair_has_its_access(tmp_path):
     with gpus(4, Peers.SOUND, tmp_path) as four:
         recipe = wide(**FOUR_LANES | {"shards": 16, "precision": "bfloat16"})
         spread, alone = (four.train(recipe, gpu=gpu) for gpu in ("all", 1))
-        doctor = four.on_spark("doctor", "--run", tmp_path / "run", gpu="1,3").succeeded()
+        of_all, doctor = (four.on_spark("doctor", "--run", tmp_path / "run", gpu=gpu).succeeded() for gpu in ("all", "1,3"))
 
-    assert len(spread.outcome.counts.of("check_copies").calls) == 4 * 3
+    # Which directions a run needs depends on the order of its tasks, so doctor tests the others.
+    in_run, in_doctor = (outcome.counts.of("check_copies") for outcome in (spread.outcome, of_all))
+    assert in_run.gpus == set(combinations(range(4), 2))
+    assert len(in_run.calls) + len(in_doctor.calls) == 4 * 3
     assert host_traffic_per_step(spread) < 0.04
     assert spread.weights == alone.weights
     assert "arrive intact between all 2 GPUs" in doctor.out
