@@ -180,7 +180,8 @@ class BatchInferenceIT {
                 "--data=" + rows,
                 "--run=" + run);
         assertThat(trained.code()).as(trained.err()).isZero();
-        assertThat(Waggle.run("export", run, export).code()).isZero();
+        Waggle.Outcome exported = Waggle.run("export", run, "--out", export);
+        assertThat(exported.code()).as(exported.err()).isZero();
 
         assertThat(List.of(run, export))
                 .map(source ->

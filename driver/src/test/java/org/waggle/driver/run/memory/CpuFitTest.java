@@ -69,7 +69,7 @@ class CpuFitTest {
 
     @Test
     void anItemThatExceedsTheMicroBatchNeedsRoomToo() throws IOException {
-        assertThat(recomputes(local(0), 16, SFT, ROWS)).isFalse();
+        assertThat(recomputes(local(0), 16, SFT, ROWS, "task.max-tokens=1024")).isFalse();
         assertThat(recomputes(local(0), 16, SFT, ROWS, "task.max-tokens=16384")).isTrue();
         assertThat(recomputes(local(0), 16, SFT, ROWS, "task.max-tokens=0")).isTrue();
         assertThat(recomputes(local(0), 16, "phases=[{type: grpo, sampler: {settings: {max-tokens: 16384}}}]"))
