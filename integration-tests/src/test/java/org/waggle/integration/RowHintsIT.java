@@ -258,7 +258,7 @@ class RowHintsIT {
         assertThatThrownBy(() -> shown(task.formatted(20_000_001), GRPO))
                 .hasMessageContaining("column 'prompt' is larger than the limit of 20 MB");
         assertThatThrownBy(() -> shown(task.formatted(2_000_000), GRPO))
-                .hasMessageContaining("characters (must be at most max-tokens 1024");
+                .hasMessageContaining("characters (must be at most the model's context length 512");
     }
 
     @Test
