@@ -80,7 +80,7 @@ class ShortRecipeTest {
             assertThat(data.path()).isEqualTo("sums.jsonl");
             assertThat(data.format()).isEqualTo(DataFormat.JSONL);
             assertThat(data.columns()).isEqualTo(Map.of("prompt", "question", "answer", "answer"));
-            assertThat(data.heldOut()).isEqualTo(new HeldOut.Share(0.05));
+            assertThat(data.heldOut()).isEqualTo(new HeldOut.Marked());
         });
         assertThat(recipe.evaluators()).isEqualTo(Map.of("held-out", new Greedy(100, "math", 1, 512, List.of())));
         assertThat(recipe.checkpoints().best()).isEqualTo("held-out/mean-score");
@@ -164,7 +164,7 @@ class ShortRecipeTest {
         Recipe recipe = read(TEN_LINES, "nodes={ada: {}, ben: {task: {path: more.jsonl, max-tokens: 9}}}");
 
         assertThat(recipe.node("ada").task()).isEqualTo(recipe.task());
-        assertThat(((Dataset) recipe.node("ben").task()).heldOut()).isEqualTo(new HeldOut.Share(0.05));
+        assertThat(((Dataset) recipe.node("ben").task()).heldOut()).isEqualTo(new HeldOut.Marked());
     }
 
     @ParameterizedTest
