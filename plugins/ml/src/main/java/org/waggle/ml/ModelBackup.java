@@ -132,7 +132,7 @@ final class ModelBackup {
         return kept;
     }
 
-    /** Writes the files into a new folder, except the warnings, which only {@code ModelWarnings} writes. */
+    /** Writes the files into a new folder, except the warnings, whose messages earlier releases saved too. */
     void copyTo(Storage storage, Path target) throws IOException {
         try {
             storage.makeFolder(target);

@@ -26,7 +26,7 @@ public record CodeVersions(Storage storage, RunFolder folder) {
 
     /** The hashes of code and of its settings, by recipe key. */
     record Version(SortedMap<String, String> hashes) {
-        /** A key may be missing on one side, as in the phases that trials share. */
+        /** A key may be missing on one side, as in the phases that trials share, or if a later release adds it. */
         boolean agreesWith(Version other) {
             return hashes.entrySet().stream()
                     .allMatch(own -> own.getValue().equals(other.hashes.getOrDefault(own.getKey(), own.getValue())));
@@ -67,7 +67,7 @@ public record CodeVersions(Storage storage, RunFolder folder) {
         return new Version(hashes);
     }
 
-    /** Without the file, which a user may delete, the scores so far count as those of the code that trained last. */
+    /** A run of an earlier release has no versions, so its scores count as those of the code that trained last. */
     private Version lastTrained() {
         SortedMap<String, String> hashes = new TreeMap<>();
         history().entries().forEach(entry -> hashes.put(entry.key(), hash(entry.functions() + entry.sha256())));

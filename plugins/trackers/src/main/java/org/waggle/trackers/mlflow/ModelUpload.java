@@ -33,7 +33,7 @@ record ModelUpload(Server server, ServerRun run, Artifacts artifacts) {
     void send(TrackedModel model) {
         String step = "after step " + model.step();
         boolean isSame = step.equals(run.tags().get(STEP));
-        // The URI is tagged after all files, so a model without one is incomplete.
+        // Earlier releases sent the weights without the metadata and the URI.
         if (isSame && run.tags().containsKey(URI)) {
             return;
         }
