@@ -99,12 +99,11 @@ public record RowValidator(
         try {
             JsonNode decoded = decoder.decode(row);
             observers.schema().add(decoded);
-            Optional<RowStatus> leftOut =
-                    split.marked(decoded, settings.heldOut()).filter(status -> !status.isKept());
-            if (leftOut.isPresent()) {
-                return () -> ValidatedRows.counted(leftOut.get());
+            Optional<RowStatus> mark = split.marked(decoded, settings.heldOut());
+            if (mark.isPresent() && !mark.get().isKept()) {
+                return () -> ValidatedRows.counted(mark.get());
             }
-            Row examined = validated(decoded, decoder.typed(row), () -> location.of(row), observers);
+            Row examined = validated(decoded, decoder.typed(row), mark.isPresent(), () -> location.of(row), observers);
             Future<Optional<String>> defect = filters.reasonToDrop(examined);
             return () -> Background.await(defect)
                     .map(reason -> observers.bad().dropped(reason, place))
@@ -137,7 +136,8 @@ public record RowValidator(
         }
     }
 
-    private Row validated(JsonNode row, ObjectNode typed, Supplier<String> location, Observers observers)
+    private Row validated(
+            JsonNode row, ObjectNode typed, boolean isMarked, Supplier<String> location, Observers observers)
             throws BadRow {
         boolean opensEpisodes = required.consumers().openEpisodes();
         Problem problem = ValidatedRows.identified(read(row, typed));
@@ -151,15 +151,18 @@ public record RowValidator(
                     question.name() + problem.extra().getOrDefault(ReservedExtra.COLUMNS, row.toString()));
             problem = new Problem(question.name(), problem.prompt(), problem.chat(), problem.answer(), problem.extra());
         }
-        return checked(row, problem, question, location, observers);
+        boolean isHeldOut = heldOut || isMarked || question.share() < split.cutoff();
+        return checked(row, problem, question, isHeldOut, location, observers);
     }
 
     private Row checked(
-            JsonNode row, Problem problem, Fingerprint question, Supplier<String> location, Observers observers)
+            JsonNode row,
+            Problem problem,
+            Fingerprint question,
+            boolean isHeldOut,
+            Supplier<String> location,
+            Observers observers)
             throws BadRow {
-        boolean isHeldOut = heldOut
-                || question.share() < split.cutoff()
-                || split.marked(row, settings.heldOut()).isPresent();
         LengthCheck.Result fitted;
         try {
             SortedSet<String> absent = new RequiredColumnsCheck(settings, required).check(row, problem, isHeldOut);
