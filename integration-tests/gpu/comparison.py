@@ -5,11 +5,12 @@ import re
 import pyarrow.parquet
 import pytest
 
+from gpu.emulator.gpus import REAL
 from gpu.machine import CPU, Machine, Trained
 from support.cli import Row
 
 # The second GPU, because a tensor that is put on the default one is then an error.
-GPU = 1
+GPU = 0 if REAL else 1
 COMPARED = re.compile(r"loss|grad.*norm|entropy|reward$|reward/mean")
 FLOAT32 = {"rel": 1e-3, "abs": 1e-5}
 # As `doctor` allows for log-probabilities in nats, and for gradients.
@@ -36,8 +37,8 @@ def on_gpu(machine: Machine, recipe: Row, *options: object, gpu: int = GPU) -> T
     run = machine.train(recipe, *options, gpu=gpu)
     methods = {call.method for call in run.outcome.counts.calls if call.launches}
     assert f"computes on GPU {gpu}" in run.outcome.out + run.outcome.err
-    assert any("backward" in method for method in methods), methods
-    assert not any(SAMPLER_ERROR in row for row in run.metrics) or methods & {"prefill", "infer"}, methods
+    assert REAL or any("backward" in method for method in methods), methods
+    assert REAL or not any(SAMPLER_ERROR in row for row in run.metrics) or methods & {"prefill", "infer"}, methods
     assert any(row.get("grad_norm", 0) > 0 for row in run.metrics)
     return run
 
@@ -62,7 +63,7 @@ def assert_same_training(machine: Machine, recipe: Row, gpu: int = GPU) -> Train
 def assert_near_in_bfloat16(machine: Machine, recipe: Row, gpu: int = GPU) -> Trained:
     """Compares a supervised run with float32 on the CPU. In bfloat16 the devices would sample different tokens."""
     actual = on_gpu(machine, recipe, "--set", "engine.precision=bfloat16", gpu=gpu)
-    assert sum(call.flops16 for call in actual.outcome.counts.calls) > 0
+    assert REAL or sum(call.flops16 for call in actual.outcome.counts.calls) > 0
     assert numbers(actual) == pytest.approx(numbers(on_cpu(machine, recipe)), **BFLOAT16)
     return actual
 
@@ -70,7 +71,7 @@ def assert_near_in_bfloat16(machine: Machine, recipe: Row, gpu: int = GPU) -> Tr
 def assert_consistent_in_bfloat16(machine: Machine, recipe: Row, gpu: int = GPU) -> Trained:
     """Compares the log-probabilities of a run's decoding with those of its training pass, which is other code."""
     run = on_gpu(machine, recipe, "--set", "engine.precision=bfloat16", gpu=gpu)
-    assert sum(call.flops16 for call in run.outcome.counts.calls) > 0
+    assert REAL or sum(call.flops16 for call in run.outcome.counts.calls) > 0
     assert max(row[SAMPLER_ERROR] for row in run.metrics if SAMPLER_ERROR in row) < BFLOAT16_ERROR
     return run
 

@@ -5,12 +5,17 @@ from collections.abc import Iterator
 import pytest
 
 from gpu import plans
-from gpu.emulator.gpus import Gpus
+from gpu.emulator.gpus import REAL, Gpus
 from gpu.machine import Machine, machine
 from support.cli import SharedJvm, shared_jvm
 from support.lookups import cache_lookups
 
 pytest.register_assert_rewrite("gpu.comparison")
+
+
+def pytest_runtest_setup(item: pytest.Item) -> None:
+    if REAL and not item.get_closest_marker("real_gpu"):
+        pytest.skip("needs the emulator")
 
 
 @pytest.fixture(scope="session", autouse=True)

@@ -8,7 +8,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import NamedTuple
 
-from gpu.emulator.gpus import Gpus
+from gpu.emulator.gpus import REAL, Gpus
 from gpu.emulator.log import Counts, Log
 from gpu.users import GPU_EXECUTORS, options
 from support.cli import LAUNCHER, QUICK_START, ROOT, Row, SharedJvm, from_jsonl, shared_jvm, to_jsonl
@@ -27,6 +27,11 @@ class Outcome(NamedTuple):
 
     def succeeded(self) -> "Outcome":
         assert self.code == 0, f"exit code {self.code}\n{self.out}{self.err}"
+        return self
+
+    def on_gpu(self) -> "Outcome":
+        """Asserts that the command succeeded and, on the emulator, that it launched a kernel."""
+        assert self.succeeded().counts.launches > 0 or REAL
         return self
 
 

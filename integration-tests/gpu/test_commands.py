@@ -12,7 +12,7 @@ from PIL import Image
 
 from gpu import image_models
 from gpu.comparison import FLOAT32, GPU, assert_same_training, numbers, on_cpu, on_gpu
-from gpu.emulator.gpus import Gpus
+from gpu.emulator.gpus import REAL, Gpus
 from gpu.emulator.log import Log
 from gpu.machine import CPU, Trained
 from gpu.models import real_size, reference
@@ -35,7 +35,7 @@ def on_both(machine, *arguments, rows=(), spark=True):
         else:
             machine.select(device)
             outcome = machine.execute(*words, "--gpu", device, rows=rows)
-        assert (outcome.succeeded().counts.launches > 0) == (device == GPU), f"on {device}"
+        assert (outcome.succeeded().counts.launches > 0) == (device == GPU and not REAL), f"on {device}"
         outputs.append(outcome.out)
     return outputs
 
@@ -64,6 +64,7 @@ def test_every_subcommand_is_classified(computing):
     assert {name for name in names if f"test_{name.replace('-', '_')}" not in globals()} == WITHOUT_A_MODEL
 
 
+@pytest.mark.real_gpu
 def test_train(computing):
     """Several phases, with an evaluator, on the default GPU."""
     recipe = rl(evaluators={"luck": {"type": "mean-score", "problems": 2, "samples": 1, "sampling": SHORT}})
@@ -83,6 +84,7 @@ def test_serve(tmp_path):
     assert_same_text(*results)
 
 
+@pytest.mark.real_gpu
 def test_scheduled(computing, tmp_path):
     series = {"type": "series", "new-data": {"settle-minutes": 0}, "min-problems": 1}
     evaluators = {"luck": {"type": "mean-score", "problems": 4, "samples": 1, "sampling": SHORT}}
@@ -93,6 +95,7 @@ def test_scheduled(computing, tmp_path):
     assert numbers(only_run(tmp_path / str(GPU))) == pytest.approx(numbers(only_run(tmp_path / CPU)), **FLOAT32)
 
 
+@pytest.mark.real_gpu
 def test_compare(computing, tmp_path):
     evaluators = {"luck": {"type": "mean-score", "problems": 2, "samples": 1, "sampling": SHORT}}
     arm = {"name": "only", "recipe": str(saved(tmp_path, supervised("sft", evaluators=evaluators))), "set": []}
@@ -115,16 +118,17 @@ def test_check(computing, tmp_path):
     assert "batch-invariant on this hardware" in cpu
 
 
+@pytest.mark.real_gpu
 def test_doctor(computing, tmp_path):
     """The command itself compares the GPU with the CPU."""
-    outcome = computing.on_spark("doctor", "--run", tmp_path, gpu=GPU).succeeded()
+    outcome = computing.on_spark("doctor", "--run", tmp_path, gpu=GPU).on_gpu()
 
-    assert outcome.counts.launches > 0
     for precision in ("float32", "bfloat16"):
         assert f"GPU {GPU}, {precision}: matches the CPU reference" in outcome.out
 
 
 @pytest.mark.slice
+@pytest.mark.real_gpu
 def test_evaluate(computing):
     task = json.dumps({"task": SUMS, "rewards": {"learned": reward_model("llama-classifier")}})
     options = ["--task", task, "--problems", 4, "--samples", 2, "--max-tokens", 4, "--top-k", 3, "--threshold", 0, "--json"]
@@ -132,6 +136,7 @@ def test_evaluate(computing):
     assert_same_text(*on_both(computing, "evaluate", reference("llama"), *options))
 
 
+@pytest.mark.real_gpu
 def test_evaluate_plays_episodes(computing):
     environment = json.dumps({"environment": "maze", "episodes": {"max-turns": 2, "max-turn-tokens": 3}})
     options = ["--task", "maze", "--environment", environment, "--reward", json.dumps(reward_model("llama-classifier"))]
@@ -140,6 +145,7 @@ def test_evaluate_plays_episodes(computing):
     assert_same_text(*on_both(computing, "evaluate", reference("qwen3-yarn"), *options))
 
 
+@pytest.mark.real_gpu
 def test_evaluate_reports_the_validation_loss_of_a_run(computing):
     trained = on_cpu(computing, supervised("sft", task={"path": dataset(DEMONSTRATIONS), "held-out": 0.2}, policy=LORA))
 
@@ -159,6 +165,7 @@ def test_evaluate_reports_the_validation_loss_of_a_run(computing):
     ],
     ids=["streamed", "sampled", "quantized"],
 )
+@pytest.mark.real_gpu
 def test_generate(computing, options):
     actual, expected = on_both(computing, "generate", reference("qwen3-yarn"), *options, "--max-tokens", 8, spark=False)
 
@@ -167,6 +174,7 @@ def test_generate(computing, options):
 
 
 @pytest.mark.parametrize("options", [[], ["--samples", 3, "--temperature", 0.7, "--top-k", 3]], ids=["greedy", "sampled"])
+@pytest.mark.real_gpu
 def test_generate_applies_the_models_generation_settings(computing, options, tmp_path):
     model = shutil.copytree(reference("qwen3-yarn"), tmp_path / "model")
     command = ["generate", model, "1+2=", *options, "--max-tokens", 8]
@@ -180,6 +188,7 @@ def test_generate_applies_the_models_generation_settings(computing, options, tmp
     assert actual != plain
 
 
+@pytest.mark.real_gpu
 def test_generate_searches_with_a_reward_model(computing):
     search = ["--sampler", "best-of-n", "--reward", json.dumps(reward_model("bert")), "--top-k", 3, "--max-tokens", 4]
 
@@ -188,6 +197,7 @@ def test_generate_searches_with_a_reward_model(computing):
     assert actual == expected
 
 
+@pytest.mark.real_gpu
 def test_generate_draws_an_image(computing, tmp_path):
     on_both(
         computing, "generate", image_models.pipeline("sd1"), "a cat", "--max-tokens", 3, "--out", tmp_path / "{}", spark=False
@@ -199,6 +209,7 @@ def test_generate_draws_an_image(computing, tmp_path):
 
 
 @pytest.mark.slice
+@pytest.mark.real_gpu
 def test_logprobs(computing):
     rows = [{"text": "What is 12 + 34? The answer is 46."}]
 
@@ -206,12 +217,14 @@ def test_logprobs(computing):
 
 
 @pytest.mark.slice
+@pytest.mark.real_gpu
 def test_reward(computing):
     rows = [{"prompt": "2+2=", "completion": text} for text in ("4", "The answer is 5.")]
 
     assert_same_text(*on_both(computing, "reward", json.dumps(reward_model("qwen3-classifier")), rows=rows))
 
 
+@pytest.mark.real_gpu
 def test_curate(computing, tmp_path):
     on_both(computing, "curate", dataset(PAIRS), "--reward", json.dumps(reward_model("bert")), "--out", tmp_path / "{}")
 
@@ -221,6 +234,7 @@ def test_curate(computing, tmp_path):
     assert_same_text(actual, expected)
 
 
+@pytest.mark.real_gpu
 def test_export(computing, tmp_path):
     """The command merges on the CPU, whichever device has trained the adapter."""
     recipe = supervised("sft", policy=QLORA)

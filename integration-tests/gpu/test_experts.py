@@ -34,6 +34,7 @@ def test_padding_adds_at_most_a_quarter_to_the_rows(cases):
     ("model", "targets", "checkpointing"),
     [("qwen3-moe", ["gate_proj", "up_proj", "down_proj"], False), ("gpt-oss", ["gate_up_proj", "down_proj"], True)],
 )
+@pytest.mark.real_gpu
 def test_adapters_with_dropout_on_the_experts_train_as_on_the_cpu(computing, model, targets, checkpointing):
     policy = {"adapter": {"type": "lora", "targets": targets, "dropout": 0.2}}
 

@@ -22,6 +22,8 @@ from gpu.models import reference
 from gpu.recipes import LORA, QLORA, images, rl, supervised
 from support.cli import from_jsonl
 
+pytestmark = pytest.mark.real_gpu
+
 # The first reference model of each type, and one with Mistral's sliding window.
 FAMILIES = [*dict.fromkeys(next(n for n in MODELS if MODELS[n].model_type == v.model_type) for v in MODELS.values())]
 FAMILIES += ["mistral-window"]
@@ -59,8 +61,7 @@ def test_log_probabilities_are_those_of_transformers(computing, name):
 
     def errors(precision):
         outcome = computing.execute("logprobs", "--model", reference(name), "--gpu", GPU, "--precision", precision, rows=rows)
-        assert outcome.succeeded().counts.launches > 0
-        pairs = zip(from_jsonl(outcome.out), golden["cases"], strict=True)
+        pairs = zip(from_jsonl(outcome.on_gpu().out), golden["cases"], strict=True)
         return sorted(abs(a - b) for row, case in pairs for a, b in zip(row["logp"], case["logp"], strict=True))
 
     assert errors("float32")[-1] < golden["tolerance"]

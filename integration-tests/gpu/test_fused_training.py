@@ -45,6 +45,7 @@ def test_without_the_key_deterministic_flash_attention_may_add_in_any_order(comp
     assert "_flash_attention_backward" in unordered_operators(run)
 
 
+@pytest.mark.real_gpu
 def test_a_published_model_in_bfloat16_is_closer_to_float32_than_in_transformers(computing):
     import torch
     from transformers import AutoModelForCausalLM

@@ -7,7 +7,10 @@ import pytest
 
 from architectures.image_rows import READERS, ImageEngine
 from gpu.comparison import BFLOAT16_ERROR, GPU
+from gpu.emulator.gpus import REAL
 from gpu.models import reference
+
+pytestmark = pytest.mark.real_gpu
 
 TOLERANCE = 2e-4
 STEPS = 3
@@ -36,4 +39,4 @@ def test_images_are_scored_trained_on_and_continued_as_on_the_cpu(computing, nam
                 for (_, logp), scored in zip(steps, cpu.logp(family.prompt + [token for token, _ in steps])[-STEPS:], strict=True)
             ]
             assert np.quantile(errors, 1 if precision == "float32" else 0.9) < tolerance
-        assert computing.log.take().launches > 0
+        assert REAL or computing.log.take().launches > 0

@@ -3,6 +3,7 @@
 import pytest
 
 from gpu.comparison import BFLOAT16_ERROR, on_gpu
+from gpu.emulator.gpus import REAL
 from gpu.recipes import rl
 from gpu.scripted import printed_by
 from support.cli import ROOT
@@ -43,6 +44,7 @@ def test_a_token_that_a_filter_excludes_is_never_drawn(found):
 
 
 @pytest.mark.parametrize(("precision", "tolerance"), [("float32", 1e-3), ("bfloat16", BFLOAT16_ERROR)])
+@pytest.mark.real_gpu
 def test_episodes_with_appends_of_65_tokens_sample_from_the_policy(computing, tmp_path, precision, tolerance):
     (tmp_path / "game.py").write_text(GAME)
     recipe = rl(
@@ -57,5 +59,5 @@ def test_episodes_with_appends_of_65_tokens_sample_from_the_policy(computing, tm
 
     run = on_gpu(computing, recipe)
 
-    assert run.outcome.counts.of("append").calls
+    assert REAL or run.outcome.counts.of("append").calls
     assert run.metrics[0]["sampling/logp_difference/max"] < tolerance

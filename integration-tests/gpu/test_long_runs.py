@@ -3,12 +3,14 @@
 import pytest
 
 from gpu.comparison import assert_same_training, on_gpu
+from gpu.emulator.gpus import REAL
 from gpu.recipes import KL, LORA, OPTIMIZER, rl
 
 LANES = {"lanes": 2, "rollout-lanes": 2, "shards": 3, "slots": 4}
 
 
 @pytest.mark.parametrize("fixture", [pytest.param("computing", marks=pytest.mark.slice), "capturing"])
+@pytest.mark.real_gpu
 def test_two_lanes_on_one_gpu_train_as_on_the_cpu(request, fixture):
     machine = request.getfixturevalue(fixture)
     recipe = rl(engine=LANES, policy=LORA, sampler={"settings": {"max-tokens": 12}}, phase={"problems": 6, "steps": 3})
@@ -17,7 +19,7 @@ def test_two_lanes_on_one_gpu_train_as_on_the_cpu(request, fixture):
 
     # Spark starts as many of a stage's tasks as it has cores.
     assert machine.spark.sparkContext().defaultParallelism() == 2
-    assert len(run.outcome.counts.of("backward_pass").calls) >= 2 * 3
+    assert REAL or len(run.outcome.counts.of("backward_pass").calls) >= 2 * 3
 
 
 @pytest.mark.parametrize(("fixture", "steps"), [("computing", 200), ("capturing", 60)])

@@ -11,6 +11,8 @@ from gpu.comparison import GPU
 from gpu.models import reference
 from support.cli import from_jsonl
 
+pytestmark = pytest.mark.real_gpu
+
 
 def test_log_probabilities_are_those_of_the_dequantized_model(computing, tmp_path):
     source = reference("gpt-oss")
@@ -21,5 +23,4 @@ def test_log_probabilities_are_those_of_the_dequantized_model(computing, tmp_pat
         "logprobs", "--model", folder, "--gpu", GPU, "--precision", "float32", rows=[{"ids": case["ids"]}]
     )
 
-    assert outcome.succeeded().counts.launches > 0
-    assert from_jsonl(outcome.out)[0]["logp"] == pytest.approx(case["logp"], abs=TOLERANCE)
+    assert from_jsonl(outcome.on_gpu().out)[0]["logp"] == pytest.approx(case["logp"], abs=TOLERANCE)

@@ -5,7 +5,7 @@ import random
 import pytest
 
 from gpu.comparison import assert_consistent_in_bfloat16, completions
-from gpu.emulator.gpus import Gpus
+from gpu.emulator.gpus import REAL, Gpus
 from gpu.emulator.log import Log
 from gpu.machine import machine
 from gpu.recipes import WIDE, rl
@@ -34,23 +34,25 @@ def test_paged_attention_equals_dense_attention_and_reads_little_more_than_the_l
 
 
 @pytest.mark.slice
+@pytest.mark.real_gpu
 def test_a_full_pool_cuts_no_sequence_and_a_repeated_run_samples_the_same_tokens(capturing):
     first, second = (assert_consistent_in_bfloat16(capturing, crowded()) for _ in range(2))
 
-    assert first.outcome.counts.of("append").calls, "an evicted sequence is computed again"
-    assert first.outcome.counts.of("replay_step").calls
+    assert REAL or first.outcome.counts.of("append").calls, "an evicted sequence is computed again"
+    assert REAL or first.outcome.counts.of("replay_step").calls
     assert [len(row["completion_tokens"]) for row in completions(first)] == [TOKENS] * 12
     assert completions(first) == completions(second)
     assert first.weights == second.weights
 
 
+@pytest.mark.real_gpu
 def test_searches_wait_for_pages(capturing):
     recipe = crowded("raft", type="fk-steering", every=29)
     recipe["phases"][0] |= {"problems": 2, "allocator": 2}
 
     run = assert_consistent_in_bfloat16(capturing, recipe)
 
-    assert run.outcome.counts.of("append").calls
+    assert REAL or run.outcome.counts.of("append").calls
 
 
 def test_a_gpu_that_reads_pages_wrongly_trains_with_the_plain_cache_and_fails_the_self_test(tmp_path, capfd):

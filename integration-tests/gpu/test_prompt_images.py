@@ -5,8 +5,11 @@ import base64
 import pytest
 
 from gpu.comparison import GPU, assert_same_training
+from gpu.emulator.gpus import REAL
 from gpu.recipes import KL, LORA, dataset, rl, supervised
 from support.vision_models import COLORS, QUESTION, png, save_vision_model
+
+pytestmark = pytest.mark.real_gpu
 
 RECIPES = {
     "sft": lambda **options: supervised("sft", **options),
@@ -25,6 +28,6 @@ def test_training_with_images_is_that_of_the_cpu(computing, tmp_path, name):
     run = assert_same_training(computing, RECIPES[name](model=save_vision_model(tmp_path), task=task))
 
     encodings = run.outcome.counts.of("infer")
-    assert encodings.gpus == {(GPU,)}
+    assert REAL or encodings.gpus == {(GPU,)}
     # No step, reference or completion of a group encodes an image again.
-    assert 0 < len(encodings.calls) <= len(rows)
+    assert REAL or 0 < len(encodings.calls) <= len(rows)

@@ -5,6 +5,7 @@ from dataclasses import replace
 import pytest
 import torch
 
+from gpu.emulator.gpus import REAL
 from towers.bridge import Vision
 from towers.families import VARIANTS, reference, relative_error, save
 from towers.images import photo
@@ -21,6 +22,7 @@ LARGE = {
 
 @pytest.mark.parametrize("precision", ["FLOAT32", "BFLOAT16"])
 @pytest.mark.parametrize("name", FAMILIES)
+@pytest.mark.real_gpu
 def test_embeddings_are_those_of_transformers(computing, tmp_path, name, precision):
     model, file = save(VARIANTS[name], tmp_path), photo(37, 61)
     vision, expected = Vision(computing.waggle, tmp_path), reference(tmp_path)
@@ -29,7 +31,7 @@ def test_embeddings_are_those_of_transformers(computing, tmp_path, name, precisi
         computing.log.take()
         actual = vision.embeddings(tower, file)
 
-    assert computing.log.take().of("infer").gpus == {(GPU,)}
+    assert REAL or computing.log.take().of("infer").gpus == {(GPU,)}
     exact = expected.embeddings(model, expected.processed(file)).numpy()
     rounded = expected.embeddings(model.bfloat16(), expected.processed(file).to(torch.bfloat16)).float().numpy()
     assert relative_error(actual, exact) <= (1e-5 if precision == "FLOAT32" else 2 * relative_error(rounded, exact))

@@ -7,6 +7,8 @@ from pathlib import Path
 
 from gpu.emulator import build
 
+# The tests marked `real_gpu` then run on this machine's first GPU, where nothing is counted.
+REAL = os.environ.get("WAGGLE_REAL_GPU") == "1"
 GRAPH_EXTENSION = build.HERE.parents[2] / "executor/src/main/cpp/graph.cpp"
 
 
@@ -75,6 +77,8 @@ class Gpus:
 
     def environment(self, log: Path | None = None) -> dict[str, str]:
         """Returns the variables of `hardware`, and those that point Waggle to the emulator's own PyTorch."""
+        if REAL:
+            return {"WAGGLE_CUDA_GRAPHS": str(int(self.graphs)), "TORCH_ALLOW_TF32_CUBLAS_OVERRIDE": str(int(self.tf32))}
         return self.hardware(log) | libtorch_variables(GRAPH_EXTENSION if self.graphs else None)
 
 
