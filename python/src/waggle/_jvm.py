@@ -12,7 +12,7 @@ from typing import Any
 import pyspark
 from pyspark.sql import SparkSession
 
-from waggle import versions
+from waggle import _migration, versions
 from waggle._failures import translate_actions
 from waggle._launch import SUBMIT_ARGUMENTS
 from waggle._umask import umask
@@ -94,8 +94,7 @@ def load_waggle(jvm: JavaObject) -> None:
         add_to_driver(jvm, jars())
         if not has_waggle(jvm):
             raise _cannot_attach(jars())
-    if type(getattr(jvm, GATEWAY)).__name__ != "JavaClass":
-        raise Error("Cannot use this Python package: Spark has the jars of an earlier Waggle (replace them by waggle.jars())")
+    _migration.require_gateway(getattr(jvm, GATEWAY))
 
 
 def _prepare(spark: SparkSession, jvm: JavaObject, environment: dict[str, str], folder: str) -> None:

@@ -8,6 +8,13 @@ from typing import Any
 from pyspark.ml.param import Param, Params
 
 from waggle._warnings import RunWarning, warn
+from waggle.errors import Error
+
+
+def require_gateway(found: object) -> None:
+    """Refuses the jars of releases before the gateway, which cannot tell their version. Takes what Py4J has for its name."""
+    if type(found).__name__ != "JavaClass":
+        raise Error("Cannot use this Python package: Spark has the jars of an earlier Waggle (replace them by waggle.jars())")
 
 
 def add_params(unpickled: Params, declaring: type) -> None:

@@ -13,7 +13,7 @@ from waggle._params import ArgumentError, plain
 HEADS = frozenset({"score", "classifier", "pre_classifier", "pooler"})
 
 _RECIPE_KEYS = {"type", "rank", "alpha", "targets", "init"}
-# Keys that are left out while they are off, so that equal adapters have equal settings in all releases.
+# Keys that are left out while they are off, so that equal adapters have equal settings.
 _OPTIONAL_KEYS = {"dropout", "layers", "modules-to-save", "ensure-weight-tying"}
 _RENAMED = {
     "r": "rank",

@@ -127,6 +127,11 @@ public record StoredRun(Storage storage, RunFolder folder) {
         return !storage.exists(file) && storage.exists(beside) ? beside : file;
     }
 
+    /** Returns whether a table's name is that of the global view in which earlier releases passed a DataFrame. */
+    public static boolean wasDataFrame(String name) {
+        return name.matches("global_temp\\.waggle_\\w+");
+    }
+
     private CheckpointStore checkpoints() {
         return new CheckpointStore(storage, folder.checkpoints());
     }

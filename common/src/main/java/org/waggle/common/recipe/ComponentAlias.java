@@ -1,8 +1,8 @@
 package org.waggle.common.recipe;
 
 /**
- * A component that is an alias for another, its target. Reading a user's recipe replaces the alias with the target, so
- * it remains only in runs stored before it became an alias. An alias's keys cannot be {@code auto}.
+ * A component that is an alias for another, its target. Reading a user's recipe replaces the alias with the target. An
+ * alias's keys cannot be {@code auto}.
  */
 public interface ComponentAlias {
     /** Returns the target component as YAML, which may omit keys that have defaults. */

@@ -77,8 +77,6 @@ public enum WarningKind {
             "Rows have a null in `scheduled.new-data`'s column, so no run reads them. Give them a value, or filter them out in `task.sql`."),
     FUTURE_DATED_DATA(
             "Rows or files are dated more than a day after the run's start, probably by a wrong clock. The series reads them only when their time has come. Correct the dates, or filter the rows out."),
-    FUTURE_WATERMARK(
-            "An earlier release let future-dated rows move the series' watermark into the future, which hid all later rows. The series went back to its previous watermark, so this run may repeat some rows. There is nothing to do."),
     REWRITTEN_PARTITIONS(
             "A partition's files were replaced after a run had read them, as by compaction. The partition is skipped, because it repeats rows. Add new rows as further files or as a new partition."),
     REWRITTEN_TABLE_FILES(
@@ -309,7 +307,6 @@ public enum WarningKind {
             LATE_ROWS,
             UNDATED_ROWS,
             FUTURE_DATED_DATA,
-            FUTURE_WATERMARK,
             REWRITTEN_PARTITIONS,
             REWRITTEN_TABLE_FILES,
             NO_UPDATE,

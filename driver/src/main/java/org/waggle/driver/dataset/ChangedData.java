@@ -1,5 +1,6 @@
 package org.waggle.driver.dataset;
 
+import org.waggle.driver.dataset.snapshot.SnapshotMigration;
 import java.io.Serializable;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -78,11 +79,7 @@ public record ChangedData(JavaSparkContext spark, RunFolder run, Log log) {
             if (!mayDiffer(rows, stored)) {
                 return List.of();
             }
-            // No new snapshot would equal one whose repeats were dropped.
-            return SnapshotManifest.read(storage(), stored)
-                            .orElseThrow()
-                            .counts()
-                            .containsKey(RowStatus.DUPLICATE)
+            return SnapshotMigration.lacksRepeats(SnapshotManifest.read(storage(), stored).orElseThrow())
                     ? uncompared(rows, "its repeated rows were not stored", "")
                     : differences(recipe, task, required, stored);
         } catch (RunException e) {

@@ -14,7 +14,7 @@ import org.waggle.executor.model.RunFolders;
  * @param source a run, a series, a model's folder or a Hub id
  */
 public record ModelWarnings(Storage storage, String source) {
-    /** Returns the warnings, oldest first; none for a model that was trained elsewhere . */
+    /** Returns the warnings, oldest first; none for a model that was trained elsewhere. */
     public List<RunWarning> read() {
         return RunWarnings.read(storage, folder());
     }

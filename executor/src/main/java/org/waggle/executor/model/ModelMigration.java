@@ -1,5 +1,11 @@
 package org.waggle.executor.model;
 
+import org.waggle.executor.model.policy.InitialWeights;
+import org.waggle.executor.engine.ParameterLayout.Parameter;
+import java.util.stream.Collectors;
+import java.util.Map;
+import java.util.List;
+import java.util.TreeMap;
 import java.nio.charset.StandardCharsets;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.checkpoint.RunFolder;
@@ -8,7 +14,6 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.engine.ScoredToken;
 import org.waggle.executor.engine.config.ClassifierConfig;
-import org.waggle.executor.model.lora.PaddedAdapter;
 import org.waggle.executor.model.peft.AdapterConfig;
 import org.waggle.executor.model.peft.AdapterModules;
 import org.waggle.executor.model.policy.ModelSpec;
@@ -29,6 +34,11 @@ public final class ModelMigration {
         if (recipe.phases().stream().anyMatch(phase -> !phase.objective().trainsWriter())) {
             storage.replace(folder.scoredToken(), ScoredToken.LAST.stored().getBytes(StandardCharsets.UTF_8));
         }
+    }
+
+    /** Returns whether a saved model's file must not be copied. Earlier releases saved the messages of warnings. */
+    public static boolean mayQuoteData(Path model, Path file) {
+        return file.equals(new RunFolder(model).warnings());
     }
 
     /** Returns the token at which a run's reward models are scored. */
@@ -65,8 +75,43 @@ public final class ModelMigration {
         if (config.root().has(AdapterModules.LAYERS)) {
             return model;
         }
-        ModelSpec spec = config.padded(model.spec());
+        ModelSpec spec = padded(model.spec(), config);
         PaddedAdapter weights = new PaddedAdapter(model.weights(), model.spec().trained(), spec.trained());
         return new Model(spec, weights, model.base(), model.hints());
     }
+
+    /** Returns a spec whose adapter, on some layers, is padded to the plain one of a saved configuration. */
+    private static ModelSpec padded(ModelSpec spec, AdapterConfig config) {
+        Map<String, String> files = new TreeMap<>(spec.files());
+        files.put(AdapterConfig.FILE, config.root().toPrettyString() + "\n");
+        Lora own = (Lora) spec.adapter();
+        return spec.with(new Lora(own.rank(), own.alpha(), config.names("target_modules")), files);
+    }
+
+/**
+ * The weights of an adapter on some layers, as those of one on all layers. The others' A and B are 0, and get no
+ * gradient.
+ *
+ * @param narrow the weights of the adapter on some layers
+ * @param own its parameters
+ * @param padded the parameters of the adapter on all layers
+ */
+private record PaddedAdapter(InitialWeights narrow, List<Parameter> own, List<Parameter> padded)
+        implements InitialWeights {
+    @Override
+    public float[] read(long from, int length) {
+        Map<String, Long> offsets = own.stream().collect(Collectors.toMap(Parameter::name, Parameter::offset));
+        float[] values = new float[length];
+        for (Parameter parameter : padded) {
+            long begin = Math.max(from, parameter.offset());
+            long end = Math.min(from + length, parameter.offset() + parameter.size());
+            Long offset = offsets.get(parameter.name());
+            if (begin < end && offset != null) {
+                float[] part = narrow.read(offset + begin - parameter.offset(), (int) (end - begin));
+                System.arraycopy(part, 0, values, (int) (begin - from), part.length);
+            }
+        }
+        return values;
+    }
+}
 }

@@ -1,5 +1,6 @@
 package org.waggle.ml;
 
+import org.waggle.executor.model.ModelMigration;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -132,13 +133,13 @@ final class ModelBackup {
         return kept;
     }
 
-    /** Writes the files into a new folder, except the warnings, whose messages earlier releases saved too. */
+    /** Writes the files into a new folder. */
     void copyTo(Storage storage, Path target) throws IOException {
         try {
             storage.makeFolder(target);
             for (String name : names) {
                 Path file = new Path(target, name);
-                if (!file.equals(new RunFolder(target).warnings())) {
+                if (!ModelMigration.mayQuoteData(target, file)) {
                     try (OutputStream bytes = storage.create(file)) {
                         Files.copy(new File(folder, name).toPath(), bytes);
                     }

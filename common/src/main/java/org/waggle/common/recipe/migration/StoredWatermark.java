@@ -14,18 +14,13 @@ import org.waggle.common.warning.WarningKind;
  *
  * @param isFuture tells whether a value of the column lies in the future, which depends on the table's type for it
  */
-public record StoredWatermark(String column, Predicate<String> isFuture) {
+public record StoredWatermark(Predicate<String> isFuture) {
     /** Returns the watermark to continue from; empty if the series must read from the first row. */
-    public Optional<JsonNode> migrated(JsonNode stored, Consumer<Warning> warnings) {
+    public Optional<JsonNode> migrated(JsonNode stored) {
         if (!isFuture.test(stored.path("value").asText())) {
             return Optional.of(stored);
         }
-        Optional<JsonNode> previous = previous(stored)
-                .filter(before -> !isFuture.test(before.path("value").asText()));
-        warnings.accept(WarningKind.FUTURE_WATERMARK.of(
-                "An earlier run read rows whose %s is in the future, which hid all rows since; reading again from %s, so some rows may repeat"
-                        .formatted(column, previous.isPresent() ? "where that run began" : "the first row")));
-        return previous;
+        return previous(stored).filter(before -> !isFuture.test(before.path("value").asText()));
     }
 
     /** Returns the watermark before the last run; empty if there was none, or it was not recorded. */

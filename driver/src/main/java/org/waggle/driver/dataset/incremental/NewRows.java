@@ -35,17 +35,15 @@ record NewRows(NewDataRecipe.Column rule, Instant now) {
     Taken since(Optional<Watermark> stored, Dataset<Row> all) {
         stored.ifPresent(before -> before.requireBy(by()));
         WatermarkColumn column = WatermarkColumn.of(all, rule.name(), now);
-        List<Warning> warnings = new ArrayList<>();
         StoredWatermark migration =
-                new StoredWatermark(rule.name(), value -> isFuture(column.at(value), all.sparkSession()));
-        Optional<Watermark> watermark = stored.flatMap(before -> migration.migrated(before.json(), warnings::add))
+                new StoredWatermark(value -> isFuture(column.at(value), all.sparkSession()));
+        Optional<Watermark> watermark = stored.flatMap(before -> migration.migrated(before.json()))
                 .map(json -> Watermark.parse(json, by()));
         Column isNew = watermark
                 .map(before -> not(column.isUntil(before.value())))
                 .orElse(column.value().isNotNull());
         Optional<String> newest = newest(all.where(isNew.and(not(column.isAfter(now)))), column);
         RowCensus census = RowCensus.take(all, column, now, watermark, newest);
-        warnings.addAll(census.warnings(rule.name()));
         return new Taken(
                 // The upper bound also excludes newer rows that arrive while the table is being read.
                 newest.map(last -> all.where(isNew.and(column.isUntil(last)))),
@@ -53,7 +51,7 @@ record NewRows(NewDataRecipe.Column rule, Instant now) {
                         .or(() -> watermark)
                         .orElse(new Watermark(by(), "", new TreeSet<>())),
                 census.skipped(),
-                List.copyOf(warnings));
+                census.warnings(rule.name()));
     }
 
     private String by() {

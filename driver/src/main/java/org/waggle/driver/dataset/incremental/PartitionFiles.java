@@ -13,15 +13,13 @@ record PartitionFiles(String name, String value, List<FileStatus> files) {
         return value.compareTo(watermark.value()) > 0 || watermark.lacks(value);
     }
 
-    /** Returns the files that no run has read. A watermark that lists no files covers the whole partition. */
+    /** Returns the files that no run has read. */
     List<FileStatus> added(Watermark watermark) {
         if (isNew(watermark)) {
             return files;
         }
         Set<String> read = read(watermark);
-        return read.isEmpty()
-                ? List.of()
-                : files.stream().filter(file -> !read.contains(key(file))).toList();
+        return files.stream().filter(file -> SeriesMigration.lacks(read, key(file))).toList();
     }
 
     /** Returns whether files were replaced, as by compaction. The added ones then repeat rows that were read. */

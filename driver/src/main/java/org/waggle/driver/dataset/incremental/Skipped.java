@@ -28,12 +28,10 @@ public record Skipped(long lateRows, long nullRows, long futureRows, List<String
         partitions = List.copyOf(partitions);
     }
 
-    /** Reads what a run skipped from its data folder; nothing if that has no record. */
+    /** Reads what a run skipped from its data folder. */
     public static Skipped of(Storage storage, Path data) {
         Path file = new Path(data, NAME);
-        return storage.exists(file)
-                ? Storage.reading(file, () -> JSON.readValue(storage.read(file), Skipped.class))
-                : NONE;
+        return SeriesMigration.skipped(storage, file, () -> Storage.reading(file, () -> JSON.readValue(storage.read(file), Skipped.class)));
     }
 
     void write(Storage storage, Path data) {

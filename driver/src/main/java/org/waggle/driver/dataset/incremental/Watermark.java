@@ -64,7 +64,7 @@ public record Watermark(
 
     /** Returns whether a file's fingerprint or a partition is known not to have been consumed. */
     boolean lacks(String key) {
-        return !consumed.isEmpty() && !consumed.contains(key);
+        return SeriesMigration.lacks(consumed, key);
     }
 
     /** Returns the JSON stored in checkpoint manifests. */

@@ -26,7 +26,7 @@ public record CodeVersions(Storage storage, RunFolder folder) {
 
     /** The hashes of code and of its settings, by recipe key. */
     record Version(SortedMap<String, String> hashes) {
-        /** A key may be missing on one side, as in the phases that trials share, or if a later release adds it. */
+        /** A key may be missing on one side, as in the phases that trials share. */
         boolean agreesWith(Version other) {
             return hashes.entrySet().stream()
                     .allMatch(own -> own.getValue().equals(other.hashes.getOrDefault(own.getKey(), own.getValue())));
@@ -40,7 +40,7 @@ public record CodeVersions(Storage storage, RunFolder folder) {
             return 0;
         }
         List<Version> stored = history().read(file(), Version[].class);
-        List<Version> versions = new ArrayList<>(stored.isEmpty() ? List.of(lastTrained()) : stored);
+        List<Version> versions = new ArrayList<>(CodeMigration.versions(stored, history()));
         int number = IntStream.range(0, versions.size())
                 .filter(i -> versions.get(i).agreesWith(now))
                 .max()
@@ -67,14 +67,7 @@ public record CodeVersions(Storage storage, RunFolder folder) {
         return new Version(hashes);
     }
 
-    /** A run of an earlier release has no versions, so its scores count as those of the code that trained last. */
-    private Version lastTrained() {
-        SortedMap<String, String> hashes = new TreeMap<>();
-        history().entries().forEach(entry -> hashes.put(entry.key(), hash(entry.functions() + entry.sha256())));
-        return new Version(hashes);
-    }
-
-    private static String hash(String text) {
+    static String hash(String text) {
         return Fingerprint.of(text).name();
     }
 

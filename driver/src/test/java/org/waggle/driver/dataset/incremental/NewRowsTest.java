@@ -160,7 +160,7 @@ class NewRowsTest {
 
         assertThat(dates(later)).containsExactly("2026-01-02", "2026-01-03");
         assertThat(later.watermark().value()).isEqualTo("2026-01-03");
-        assertThat(later.warnings()).extracting(Warning::name).containsExactly("future-watermark", "future-dated-data");
+        assertThat(later.warnings()).extracting(Warning::name).containsExactly("future-dated-data");
         assertThat(dates(atOnce)).containsExactly("2026-01-01", "2026-01-02", "2026-01-03");
     }
 

@@ -199,14 +199,6 @@ public record AdapterConfig(JsonNode root, String path) {
         return spec.with(((Lora) spec.adapter()).withDropout(rate), files);
     }
 
-    /** Returns a spec whose adapter, on some layers, is padded to the plain one of this configuration. */
-    public ModelSpec padded(ModelSpec spec) {
-        Map<String, String> files = new TreeMap<>(spec.files());
-        files.put(FILE, root.toPrettyString() + "\n");
-        Lora own = (Lora) spec.adapter();
-        return spec.with(new Lora(own.rank(), own.alpha(), names("target_modules")), files);
-    }
-
     private boolean isSupported(String key) {
         JsonNode value = root.path(key);
         return isOff(value)
@@ -227,7 +219,8 @@ public record AdapterConfig(JsonNode root, String path) {
         return map.isObject() && Json.elements(map).allMatch(isValid);
     }
 
-    private List<String> names(String key) {
+    /** Returns the names that a key lists. */
+    public List<String> names(String key) {
         return Json.elements(root.path(key)).map(JsonNode::asText).toList();
     }
 

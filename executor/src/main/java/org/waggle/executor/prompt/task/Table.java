@@ -1,5 +1,6 @@
 package org.waggle.executor.prompt.task;
 
+import org.waggle.common.checkpoint.StoredRun;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
@@ -74,9 +75,9 @@ public record Table(
         return name.isBlank() ? "of the query" : name;
     }
 
-    /** Returns whether a name is that of the temporary view of a DataFrame, in this release or an earlier one. */
+    /** Returns whether a name is that of the temporary view of a DataFrame. */
     public static boolean isDataFrame(String name) {
-        return name.matches("waggle_(table|eval)_[0-9a-f]{32}|global_temp\\.waggle_\\w+");
+        return name.matches("waggle_(table|eval)_[0-9a-f]{32}") || StoredRun.wasDataFrame(name);
     }
 
     /** Returns what messages call the data at a {@link #path}. A DataFrame's view has a name that no user has seen. */

@@ -21,7 +21,7 @@ public final class ReservedExtra {
 
     /**
      * Present if the completions of a pair include what the chat template writes after the end-of-turn token, as in
-     * TRL. It is stored with the row so that a run resumed from an older snapshot keeps its tokens.
+     * TRL. A dataset's rows have it, and the pairs that a task generates do not.
      */
     public static final String TEMPLATE_TAIL = "template-tail";
 

@@ -39,8 +39,6 @@ import org.waggle.ml.PolicyModel;
 public final class Gateway {
     static final ObjectMapper JSON = JsonMapper.builder()
             .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
-            // Earlier clients send further fields.
-            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .addModule(new SimpleModule()
                     .addDeserializer(Dataset.class, new Attached<>(Dataset.class))
                     .addDeserializer(PolicyModel.class, new Attached<>(PolicyModel.class)))

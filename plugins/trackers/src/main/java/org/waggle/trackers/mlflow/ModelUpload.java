@@ -16,7 +16,7 @@ import org.waggle.common.spi.TrackedModel;
 record ModelUpload(Server server, ServerRun run, Artifacts artifacts) {
     private static final Logger LOG = LoggerFactory.getLogger(ModelUpload.class);
     private static final String STEP = "waggle.model";
-    private static final String URI = "waggle.model.uri";
+    static final String URI = "waggle.model.uri";
 
     private record Renamed(String path, TrackedModel.File file) implements TrackedModel.File {
         @Override
@@ -33,8 +33,7 @@ record ModelUpload(Server server, ServerRun run, Artifacts artifacts) {
     void send(TrackedModel model) {
         String step = "after step " + model.step();
         boolean isSame = step.equals(run.tags().get(STEP));
-        // Earlier releases sent the weights without the metadata and the URI.
-        if (isSame && run.tags().containsKey(URI)) {
+        if (isSame && !UploadMigration.lacksMetadata(run)) {
             return;
         }
         String suffix = !isSame && run.tags().containsKey(STEP) && mayBeRegistered() ? "-step-" + model.step() : "";
