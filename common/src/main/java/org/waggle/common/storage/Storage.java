@@ -238,9 +238,9 @@ public final class Storage {
         changing(path, () -> fileSystem(path).setPermission(path, permission));
     }
 
-    /** Deletes a file or folder recursively, if it exists. */
+    /** Deletes a file or folder recursively, if it exists. Throws if a file stays that could be read later. */
     public void delete(Path path) {
-        writing(path, () -> fileSystem(path).delete(path, true));
+        changing(path, () -> Deletion.delete(fileSystem(path), path));
     }
 
     /** Copies a file, or a folder to a path that does not exist yet. What only its owner may read stays so. */
