@@ -42,7 +42,7 @@ def schedulers(draw: st.DrawFn) -> Config:
         "clip_sample": st.just(False) if name == "LCMScheduler" else st.booleans(),
         "set_alpha_to_one": st.booleans(),
         "rescale_betas_zero_snr": st.booleans(),
-        "variance_type": st.sampled_from(["fixed_large", "fixed_small_log"] if name == "DDPMScheduler" else [None]),
+        "variance_type": st.sampled_from(["fixed_small", "fixed_small_log"] if name == "DDPMScheduler" else [None]),
         "lambda_min_clipped": st.just(float("-inf")),
         "original_inference_steps": st.sampled_from([50, 60]),
         "timestep_scaling": st.sampled_from([10.0, 0.01]),
@@ -80,7 +80,7 @@ class Folder:
         for name in NETWORKS:
             perturb(getattr(pipeline, name))
         if self.has_added_token:
-            pipeline.tokenizer.add_tokens("<cat-toy>")
+            pipeline.tokenizer.add_tokens(["<cat-toy>", "<v>", "<v>_1", "<v>_2"])
             pipeline.text_encoder.resize_token_embeddings(len(pipeline.tokenizer), mean_resizing=False)
         pipeline.save_pretrained(path)
         for name in self.varied:

@@ -16,7 +16,7 @@ from differential.diffusers_folders import EXACT, NETWORKS, QUIRKS, Config, Fold
 from diffusion.bridge import Bridge, pixels
 from support.differences import intended
 
-PROMPT = "Red  <Cat-toy>'s hat!"
+PROMPT = "Red  <Cat-toy>'s <v> hat!"
 OUTDATED = {"_class_name": "DDIMScheduler", "beta_schedule": "scaled_linear", "beta_start": 0.00085, "beta_end": 0.012}
 
 pytestmark = pytest.mark.filterwarnings("ignore::FutureWarning", "ignore::DeprecationWarning")
@@ -29,33 +29,14 @@ def _no_unused_timesteps(monkeypatch: pytest.MonkeyPatch) -> None:
         monkeypatch.setattr(solver, "set_timesteps", lambda self, *_: setattr(self, "sigmas", torch.empty(0)))
 
 
-class NextTimestepDdim(diffusers.DDIMScheduler):
-    """Ends each step at the next timestep. DDIMScheduler goes back by num_train_timesteps // num_inference_steps."""
-
-    def step(self, model_output, timestep, sample, **options):
-        later = self.timesteps[self.timesteps < timestep]
-        self.num_inference_steps = 1
-        with patch.object(
-            self, "_internal_dict", type(self.config)(self.config, num_train_timesteps=timestep - max([-1, *later]))
-        ):
-            return super().step(model_output, timestep, sample, return_dict=False)
-
-
 @intended("ddim-replaces-solvers")
 def replacement(own: diffusers.SchedulerMixin, stored: Config) -> diffusers.DDIMScheduler:
     """Returns DDIM on the betas of another solver."""
-    ddim = NextTimestepDdim.from_config(
-        {"clip_sample": False, **stored}, trained_betas=own.betas.tolist(), rescale_betas_zero_snr=False
+    keys = {key: own.config[key] for key in ("num_train_timesteps", "beta_start", "beta_end", "beta_schedule", "trained_betas")}
+    spacing = {"timestep_spacing": "trailing"} if stored.get("timestep_spacing") == "linspace" else {}
+    return diffusers.DDIMScheduler.from_config(
+        {"clip_sample": False, **stored, **spacing}, trained_betas=type(own)(**keys).betas.tolist()
     )
-    if stored.get("rescale_betas_zero_snr"):
-        keys = {
-            key: own.config[key] for key in ("num_train_timesteps", "beta_start", "beta_end", "beta_schedule", "trained_betas")
-        }
-        betas = type(own)(**keys).betas.tolist()
-        ddim.alphas_cumprod = diffusers.EulerDiscreteScheduler(
-            len(betas), trained_betas=betas, rescale_betas_zero_snr=True
-        ).alphas_cumprod
-    return ddim
 
 
 def constant_noise(scheduler: diffusers.SchedulerMixin, noise: torch.Tensor):
@@ -75,7 +56,9 @@ def test_steps_equal_those_of_diffusers(waggle, cases):
             expected = replacement(expected, config)
         expected.set_timesteps(steps)
         node = root.common.storage.Json.parse(json.dumps({key: value for key, value in config.items() if value != float("-inf")}))
-        scheduler = root.flow.schedule.BetaScheduler.of(root.common.architecture.ConfigNode(node, "config"), "DDPMPipeline")
+        read = root.common.architecture.ConfigNode(node, "config")
+        root.flow.schedule.BetaScheduler.replaceSolver(read)
+        scheduler = root.flow.schedule.BetaScheduler.of(read, "DDPMPipeline")
         levels = list(scheduler.levels(steps))
 
         # With some numbers of steps, a rounding error gives diffusers' trailing timesteps a last one of -1.
@@ -124,6 +107,7 @@ def image(pipeline: diffusers.DiffusionPipeline, folder: Path, bridge: Bridge, s
         False,
         "0.30.0",
         set(),
+        has_added_token=True,
     ),
     3,
     0.5,
@@ -142,6 +126,5 @@ def test_images_equal_those_of_diffusers_on_import_and_after_export(waggle, tmp_
     assert expected.std() > 0.02
     torch.testing.assert_close(pixels(path / "images/00000.png"), expected, rtol=0, atol=0.6 / 255)
     exported = diffusers.DiffusionPipeline.from_pretrained(path / "export")
-    assert type(exported.scheduler) is type(pipeline.scheduler)
-    assert torch.equal(exported.scheduler.betas, pipeline.scheduler.betas)
+    assert type(exported.scheduler).__name__ in EXACT
     torch.testing.assert_close(image(exported, path / "export", bridge, steps, guidance), expected, rtol=0, atol=1e-4)

@@ -29,8 +29,8 @@ public interface ModelFormat extends Plugin {
     List<String> files(ModelFolder folder);
 
     /**
-     * Returns glob patterns for substitutes to download if a repository lacks some of {@link #files}. Once the
-     * substitutes are in the folder, {@link #files} returns their names instead.
+     * Returns glob patterns for optional files, and for substitutes to download if a repository lacks some of
+     * {@link #files}. Once they are in the folder, {@link #files} returns their names.
      */
     default List<String> alternatives(ModelFolder folder) {
         return List.of();

@@ -1,5 +1,6 @@
 package org.waggle.executor.model.policy;
 
+import java.io.Serializable;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -29,7 +30,7 @@ public interface MediaShape extends ModelShape {
      *
      * @param parameters in the order of the flat vector that {@code weights} reads
      */
-    record Frozen(List<Parameter> parameters, InitialWeights weights) {}
+    record Frozen(List<Parameter> parameters, InitialWeights weights) implements Serializable {}
 
     /**
      * The file from which the model's own library loads a LoRA adapter. It has no alpha, so the update is B A.

@@ -2,6 +2,7 @@ package org.waggle.flow.folder;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -14,7 +15,7 @@ import org.waggle.flow.schedule.BetaScheduler;
 
 /**
  * The components' configurations as they are once diffusers has loaded the pipeline, which overrides some stored
- * values. Sampling, checkpoints and exports all use these.
+ * values, and with DDIM in place of other solvers. Sampling, checkpoints and exports all use these.
  */
 final class ComponentConfigs {
     private static final String CLASS = "_class_name";
@@ -37,6 +38,9 @@ final class ComponentConfigs {
             declareFloat32(own);
             if (component.equals(ModelIndex.SCHEDULER)) {
                 own.put(CLASS, index.type(component));
+                if (List.of(ModelIndex.SD, ModelIndex.DDPM).contains(index.pipeline())) {
+                    BetaScheduler.replaceSolver(config);
+                }
             }
             if (index.pipeline().equals(ModelIndex.SD)) {
                 updateForStableDiffusion(component, config);
@@ -52,7 +56,7 @@ final class ComponentConfigs {
      * Sets any declared dtype to float32. Weights are written in float32, and transformers loads a model in its
      * declared dtype.
      */
-    private static void declareFloat32(ObjectNode config) {
+    static void declareFloat32(ObjectNode config) {
         Stream.of("dtype", "torch_dtype").filter(config::hasNonNull).forEach(key -> config.put(key, "float32"));
     }
 
@@ -95,6 +99,11 @@ final class ComponentConfigs {
     /** Returns the configuration of one of {@link ModelIndex#configured}. */
     ConfigNode of(String component) {
         return Objects.requireNonNull(configs.get(component), component);
+    }
+
+    /** Returns the class name of the scheduler that samples. */
+    String scheduler() {
+        return of(ModelIndex.SCHEDULER).text(CLASS, "");
     }
 
     /**

@@ -34,14 +34,19 @@ public final class DiffusersFormat implements ModelFormat {
         return Stream.of(
                         Stream.of(ModelIndex.FILE),
                         index.smallFiles().stream().map(index::stored),
-                        index.networks().stream().flatMap(name -> reader.weightFiles(variants.file(name)).stream()))
+                        index.networks().stream().flatMap(name -> reader.weightFiles(variants.file(name)).stream()),
+                        SafetyChecker.of(reader, index).stream().flatMap(SafetyChecker::files))
                 .flatMap(files -> files)
                 .toList();
     }
 
     @Override
     public List<String> alternatives(ModelFolder folder) {
-        return new WeightVariants(folder, new ModelIndex(new PartReader(folder, Optional.empty()))).patternsOfMissing();
+        ModelIndex index = new ModelIndex(new PartReader(folder, Optional.empty()));
+        List<String> variants = new WeightVariants(folder, index).patternsOfMissing();
+        Stream<String> checker = Stream.of(variants.isEmpty() ? SafetyChecker.WEIGHTS : SafetyChecker.HALF)
+                .filter(any -> index.namesSafetyChecker());
+        return Stream.concat(variants.stream(), checker).toList();
     }
 
     @Override

@@ -4,13 +4,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.waggle.common.architecture.ConfigNode;
-import org.waggle.common.warning.Warning;
-import org.waggle.common.warning.WarningKind;
 import org.waggle.executor.model.ModelFolder;
 import org.waggle.executor.text.tokenizer.TokenizerFiles;
 import org.waggle.flow.network.PartReader;
@@ -18,6 +16,7 @@ import org.waggle.flow.network.PartReader;
 /** A diffusers folder's {@code model_index.json}: which components it has, and where their files are. */
 final class ModelIndex {
     static final String FILE = "model_index.json";
+    static final String DDPM = "DDPMPipeline";
     static final String SD = "StableDiffusionPipeline";
     static final String SD3 = "StableDiffusion3Pipeline";
     static final String SCHEDULER = "scheduler";
@@ -36,7 +35,7 @@ final class ModelIndex {
     ModelIndex(PartReader reader) {
         this.reader = reader;
         this.index = reader.config(FILE);
-        this.pipeline = index.oneOf("_class_name", "DDPMPipeline", "DDIMPipeline", SD, SD3);
+        this.pipeline = index.oneOf("_class_name", DDPM, "DDIMPipeline", SD, SD3);
         index.node().properties().stream()
                 .filter(entry -> !entry.getKey().startsWith("_") && !IGNORED.contains(entry.getKey()))
                 .filter(entry -> entry.getValue().path(1).isTextual())
@@ -159,21 +158,23 @@ final class ModelIndex {
         return configured().stream().filter(name -> !name.equals(SCHEDULER)).toList();
     }
 
-    /** Returns the {@code model_index.json} for a checkpoint or an export, with the ignored components set to null. */
-    String written() {
-        ObjectNode copy = index.node().deepCopy();
-        Stream.concat(IGNORED.stream(), Stream.of("tokenizer_3"))
-                .filter(copy::has)
-                .forEach(name -> copy.putArray(name).addNull().addNull());
-        copy.putArray(SCHEDULER).add("diffusers").add(type(SCHEDULER));
-        return copy.toPrettyString() + "\n";
+    /** Returns whether the index names a safety checker, whose files may still be absent. */
+    boolean namesSafetyChecker() {
+        return index.node().path("safety_checker").path(1).isTextual();
     }
 
-    /** Returns a hint if the folder has a safety checker. */
-    Optional<Warning> hint() {
-        return index.node().path("safety_checker").path(1).isTextual()
-                ? Optional.of(
-                        WarningKind.SAFETY_CHECKER_SKIPPED.of("the model's safety_checker is neither run nor exported"))
-                : Optional.empty();
+    /**
+     * Returns the {@code model_index.json} for a checkpoint or an export.
+     *
+     * @param scheduler the scheduler's class
+     * @param files the paths of the small files that are written; an ignored component without one is set to null
+     */
+    String written(String scheduler, Set<String> files) {
+        ObjectNode copy = index.node().deepCopy();
+        Stream.concat(IGNORED.stream(), Stream.of("tokenizer_3"))
+                .filter(name -> copy.has(name) && files.stream().noneMatch(file -> file.startsWith(name + "/")))
+                .forEach(name -> copy.putArray(name).addNull().addNull());
+        copy.putArray(SCHEDULER).add("diffusers").add(scheduler);
+        return copy.toPrettyString() + "\n";
     }
 }

@@ -13,6 +13,7 @@ import org.waggle.common.warning.Warning;
 import org.waggle.executor.engine.loaded.ModuleDefinition;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.policy.InitialWeights;
+import org.waggle.executor.model.policy.MediaShape.Frozen;
 import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.text.tokenizer.Tokenizer;
 import org.waggle.executor.text.tokenizer.TokenizerFiles;
@@ -42,7 +43,7 @@ final class PipelineReader {
     private final ComponentConfigs configs;
     private final WeightVariants variants;
     private final Map<String, String> files = new TreeMap<>();
-    private final Map<String, Part> frozen = new TreeMap<>();
+    private final Map<String, Frozen> frozen = new TreeMap<>();
     private final List<Warning> hints = new ArrayList<>();
 
     PipelineReader(PartReader reader) {
@@ -53,12 +54,15 @@ final class PipelineReader {
     }
 
     Model model(String name) {
-        files.put(ModelIndex.FILE, index.written());
         index.smallFiles().stream()
                 .filter(file -> reader.folder().has(index.stored(file)))
                 .forEach(file -> files.put(file, reader.folder().text(index.stored(file))));
         files.putAll(configs.changed());
-        index.hint().ifPresent(hints::add);
+        SafetyChecker.of(reader, index).filter(any -> reader.random().isEmpty()).ifPresent(checker -> {
+            files.putAll(checker.smallFiles());
+            frozen.put(SafetyChecker.WEIGHTS, checker.weights());
+        });
+        files.put(ModelIndex.FILE, index.written(configs.scheduler(), files.keySet()));
         Pipeline pipeline = switch (index.pipeline()) {
             case ModelIndex.SD -> stableDiffusion();
             case ModelIndex.SD3 -> stableDiffusion3();
@@ -78,15 +82,14 @@ final class PipelineReader {
     private Pipeline stableDiffusion() {
         ClipText encoder = ClipText.of(config("text_encoder"), 0);
         DenoiserNetwork unet = Unet.conditional(config("unet"), encoder.width());
-        hints.addAll(TextualInversion.hints(reader));
-        return pipeline("unet", unet, text(List.of(encoder)), betas(), SD);
+        return pipeline("unet", unet, text(List.of(encoder), TextualInversion.of(reader)), betas(), SD);
     }
 
     private Pipeline stableDiffusion3() {
         List<ClipText> encoders = Stream.of(config("text_encoder"), config("text_encoder_2"))
                 .map(config -> ClipText.of(config, config.size("projection_dim", 512)))
                 .toList();
-        TextConditioning text = text(encoders);
+        TextConditioning text = text(encoders, Map.of());
         DenoiserNetwork transformer = Sd3Transformer.of(config("transformer"), encoders, text.length());
         return pipeline("transformer", transformer, text, FlowScheduler.of(config(ModelIndex.SCHEDULER)), SD3);
     }
@@ -109,7 +112,7 @@ final class PipelineReader {
         return BetaScheduler.of(config(ModelIndex.SCHEDULER), index.pipeline());
     }
 
-    private TextConditioning text(List<ClipText> networks) {
+    private TextConditioning text(List<ClipText> networks, Map<Integer, List<Integer>> inversions) {
         List<TextConditioning.Encoder> encoders = new ArrayList<>();
         for (ClipText network : networks) {
             String suffix = encoders.isEmpty() ? "" : "_2";
@@ -121,7 +124,7 @@ final class PipelineReader {
         if (networks.stream().anyMatch(network -> network.positions() < length)) {
             throw settings.invalid("model_max_length", "at most the text encoders' max_position_embeddings");
         }
-        return new TextConditioning(encoders, length);
+        return new TextConditioning(encoders, length, inversions);
     }
 
     private Map<String, String> tokenizer(String directory) {
@@ -135,7 +138,9 @@ final class PipelineReader {
     }
 
     private Part frozen(String component, ModuleDefinition module) {
-        return frozen.computeIfAbsent(ModelIndex.weights(component), file -> read(component, module));
+        Part part = read(component, module);
+        frozen.put(ModelIndex.weights(component), new Frozen(module.layout().parameters(), part.weights()));
+        return part;
     }
 
     private Part read(String component, ModuleDefinition module) {

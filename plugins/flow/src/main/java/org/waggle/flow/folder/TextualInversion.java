@@ -1,13 +1,11 @@
 package org.waggle.flow.folder;
 
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.waggle.common.storage.Json;
-import org.waggle.common.warning.Warning;
-import org.waggle.common.warning.WarningKind;
 import org.waggle.executor.text.tokenizer.Tokenizer;
 import org.waggle.flow.network.PartReader;
 
@@ -18,28 +16,27 @@ final class TextualInversion {
 
     private TextualInversion() {}
 
-    /** Returns a hint for each multi-vector embedding, with the expanded tokens that a prompt must spell out. */
-    static List<Warning> hints(PartReader reader) {
-        Set<String> added = new TreeSet<>();
+    /** Returns the ids of the further vectors of each such embedding, by the id of its token. */
+    static Map<Integer, List<Integer>> of(PartReader reader) {
+        Map<String, Integer> added = new TreeMap<>();
+        if (reader.folder().has(ADDED)) {
+            reader.config(ADDED)
+                    .node()
+                    .properties()
+                    .forEach(token -> added.put(token.getKey(), token.getValue().asInt()));
+        }
         if (reader.folder().has(RULES)) {
             Json.elements(reader.config(RULES).node().path("added_tokens"))
-                    .forEach(token -> added.add(token.path("content").asText()));
+                    .forEach(token -> added.put(
+                            token.path("content").asText(), token.path("id").asInt()));
         }
-        if (reader.folder().has(ADDED)) {
-            reader.config(ADDED).node().fieldNames().forEachRemaining(added::add);
-        }
-        return added.stream()
-                .filter(token -> added.contains(token + "_1"))
-                .map(token -> WarningKind.MULTI_VECTOR_EMBEDDING.of(
-                        "the model's embedding %s has several vectors, and prompts are not expanded as in diffusers: write %s %s"
-                                .formatted(token, token, others(token, added))))
-                .toList();
-    }
-
-    private static String others(String token, Set<String> added) {
-        return Stream.iterate(1, i -> i + 1)
-                .map(i -> token + "_" + i)
-                .takeWhile(added::contains)
-                .collect(Collectors.joining(" "));
+        Map<Integer, List<Integer>> further = new TreeMap<>();
+        added.forEach((token, id) -> further.put(
+                id,
+                Stream.iterate(1, i -> added.containsKey(token + "_" + i), i -> i + 1)
+                        .map(i -> Objects.requireNonNull(added.get(token + "_" + i)))
+                        .toList()));
+        further.values().removeIf(List::isEmpty);
+        return further;
     }
 }

@@ -60,11 +60,7 @@ public record DiffusionShape(Pipeline pipeline, double guidance, String negative
 
     @Override
     public SortedMap<String, Frozen> frozen() {
-        SortedMap<String, Frozen> frozen = new TreeMap<>();
-        pipeline.frozen()
-                .forEach((file, part) ->
-                        frozen.put(file, new Frozen(part.module().layout().parameters(), part.weights())));
-        return frozen;
+        return new TreeMap<>(pipeline.frozen());
     }
 
     @Override
@@ -99,7 +95,7 @@ public record DiffusionShape(Pipeline pipeline, double guidance, String negative
 
     @Override
     public void validate(int[] prompt) {
-        ClipText.requireFits(prompt, pipeline.text().length());
+        ClipText.requireFits(pipeline.text().expanded(prompt), pipeline.text().length());
     }
 
     @Override

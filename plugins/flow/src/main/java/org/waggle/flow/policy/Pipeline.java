@@ -2,8 +2,8 @@ package org.waggle.flow.policy;
 
 import java.io.Serializable;
 import java.util.Map;
+import org.waggle.executor.model.policy.MediaShape.Frozen;
 import org.waggle.flow.network.DenoiserNetwork;
-import org.waggle.flow.network.Part;
 import org.waggle.flow.schedule.Scheduler;
 
 /**
@@ -19,7 +19,7 @@ public record Pipeline(
         TextConditioning text,
         OutputSpace space,
         String weightsFile,
-        Map<String, Part> frozen,
+        Map<String, Frozen> frozen,
         Defaults usual)
         implements Serializable {
     /** The number of steps, and the guidance scale. */

@@ -5,6 +5,7 @@ import java.nio.IntBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.storage.LruCache;
 import org.waggle.executor.engine.ComputeSettings;
@@ -17,10 +18,12 @@ import org.waggle.flow.network.Part;
  * The frozen text encoders of a pipeline; none for an unconditional model.
  *
  * @param length tokens that a prompt is padded to
+ * @param inversions the tokens of a textual inversion's further vectors, by its first token
  */
-public record TextConditioning(List<Encoder> encoders, int length) implements Serializable {
+public record TextConditioning(List<Encoder> encoders, int length, Map<Integer, List<Integer>> inversions)
+        implements Serializable {
     /** No conditioning: the model ignores prompts, which are used only by rewards and for display. */
-    public static final TextConditioning NONE = new TextConditioning(List.of(), Integer.MAX_VALUE);
+    public static final TextConditioning NONE = new TextConditioning(List.of(), Integer.MAX_VALUE, Map.of());
 
     private static final int CACHED_PROMPTS = 64;
 
@@ -57,6 +60,19 @@ public record TextConditioning(List<Encoder> encoders, int length) implements Se
                 .encodeSequence(prompt);
     }
 
+    /** Returns a prompt with all vectors of each textual inversion, unless the prompt spells them out itself. */
+    int[] expanded(int[] prompt) {
+        IntStream.Builder all = IntStream.builder();
+        for (int i = 0; i < prompt.length; i++) {
+            all.add(prompt[i]);
+            List<Integer> further = inversions.getOrDefault(prompt[i], List.of());
+            if (i + 1 == prompt.length || !further.contains(prompt[i + 1])) {
+                further.forEach(all::add);
+            }
+        }
+        return all.build().toArray();
+    }
+
     /**
      * Returns one encoder's output for a prompt. Prompts are encoded one at a time, so no batch affects the rounding.
      */
@@ -65,7 +81,7 @@ public record TextConditioning(List<Encoder> encoders, int length) implements Se
         List<Object> key =
                 List.of(encoder.network().id(), encoder.tokenizerFiles(), length, settings, IntBuffer.wrap(prompt));
         return CACHE.of(key, () -> {
-            int[] tokens = index == 0 ? prompt : encoder.tokenizer().encodeSequence(words(prompt));
+            int[] tokens = index == 0 ? expanded(prompt) : encoder.tokenizer().encodeSequence(words(prompt));
             return encoder.network()
                     .use(settings, network -> network.infer(ClipText.inputs(tokens, encoder.tokenizer(), length)))[0];
         });

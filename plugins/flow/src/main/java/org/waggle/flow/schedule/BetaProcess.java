@@ -1,8 +1,10 @@
 package org.waggle.flow.schedule;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.Serializable;
 import java.util.List;
 import java.util.function.DoubleUnaryOperator;
+import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import org.waggle.common.architecture.ConfigNode;
 import org.waggle.common.failure.RunException;
@@ -16,6 +18,7 @@ final class BetaProcess implements Serializable {
     static final Level CLEAN = new Level(-1, 1, 0);
 
     private static final String TRAINED = "trained_betas";
+    private static final List<String> DDIM_SCHEDULES = List.of("linear", "scaled_linear", "squaredcos_cap_v2");
 
     private final double[] alphas;
     private final String prediction;
@@ -24,13 +27,6 @@ final class BetaProcess implements Serializable {
     BetaProcess(ConfigNode config, SchedulerClass type) {
         config.requireUnset("thresholding");
         this.prediction = config.oneOf("prediction_type", "epsilon", "v_prediction", "sample");
-        // These select another process. Where diffusers ignores them, they are left over from an earlier scheduler.
-        if (type.isReplaced()) {
-            config.requireUnset("use_flow_sigmas");
-        }
-        if (type.name().equals("EulerDiscreteScheduler") && prediction.equals("v_prediction")) {
-            config.require("timestep_type", "discrete");
-        }
         double[] betas = config.has(TRAINED) ? trained(config) : scheduled(config, type);
         this.alphas = new double[betas.length];
         for (int t = 0; t < betas.length; t++) {
@@ -38,7 +34,23 @@ final class BetaProcess implements Serializable {
             alphas[t] = (t == 0 ? 1 : alphas[t - 1]) * (1 - (float) betas[t]);
         }
         if (config.flag("rescale_betas_zero_snr", false)) {
-            rescale(alphas, type.minAlpha());
+            rescale(alphas);
+        }
+    }
+
+    /** Writes out a solver's betas as DDIM reads them, since DDIM has other defaults and fewer schedules. */
+    static void restateForDdim(ConfigNode config, SchedulerClass solver) {
+        // These select another process.
+        config.requireUnset("use_flow_sigmas");
+        if (solver.name().equals("EulerDiscreteScheduler")
+                && config.text("prediction_type", "").equals("v_prediction")) {
+            config.require("timestep_type", "discrete");
+        }
+        ObjectNode own = (ObjectNode) config.node();
+        own.put("beta_start", config.number("beta_start", solver.betaStart()))
+                .put("beta_end", config.number("beta_end", solver.betaEnd()));
+        if (!config.has(TRAINED) && !DDIM_SCHEDULES.contains(config.text("beta_schedule", solver.betaSchedule()))) {
+            DoubleStream.of(scheduled(config, solver)).forEach(own.putArray(TRAINED)::add);
         }
     }
 
@@ -101,13 +113,13 @@ final class BetaProcess implements Serializable {
     }
 
     /** Shifts and scales √ᾱ, so that its first value is unchanged and its last is 0 (arXiv:2305.08891, algorithm 1). */
-    private static void rescale(double[] alphas, double min) {
+    private static void rescale(double[] alphas) {
         double first = Math.sqrt(alphas[0]);
         double last = Math.sqrt(alphas[alphas.length - 1]);
         for (int t = 0; t < alphas.length; t++) {
             alphas[t] = Math.pow((Math.sqrt(alphas[t]) - last) * first / (first - last), 2);
         }
-        alphas[alphas.length - 1] = min;
+        alphas[alphas.length - 1] = 0;
     }
 
     int timesteps() {

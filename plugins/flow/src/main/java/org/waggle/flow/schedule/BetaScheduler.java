@@ -1,12 +1,9 @@
 package org.waggle.flow.schedule;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.waggle.common.architecture.ConfigNode;
-import org.waggle.common.warning.Warning;
-import org.waggle.common.warning.WarningKind;
 
 /**
  * Samples a {@link BetaProcess} with DDPM or DDIM. A step is that of DDIM (arXiv:2010.02502, equations 12 and 16):
@@ -18,41 +15,36 @@ import org.waggle.common.warning.WarningKind;
  */
 public final class BetaScheduler implements Scheduler {
     private static final String LEADING = "leading";
+    private static final String SPACING = "timestep_spacing";
 
     private final BetaProcess process;
     private final String spacing;
     private final int offset;
     private final double limit;
     private final boolean isAncestral;
-    private final boolean hasFixedStride;
     private final boolean hasLargeVariance;
     private final boolean endsClean;
-
-    /** The hint to the user that DDIM replaces the model's own scheduler; empty if it does not. */
-    private final String replacement;
 
     private BetaScheduler(ConfigNode config, SchedulerClass type) {
         this.process = new BetaProcess(config, type);
         this.isAncestral = type.equals(SchedulerClass.DDPM);
-        this.hasFixedStride = type.equals(SchedulerClass.DDIM);
         this.hasLargeVariance = isAncestral
                 && config.oneOf("variance_type", "fixed_small", "fixed_small_log", "fixed_large")
                         .equals("fixed_large");
-        this.spacing = config.oneOf("timestep_spacing", LEADING, "linspace", "trailing");
+        this.spacing = config.oneOf(SPACING, LEADING, "linspace", "trailing");
         this.offset = config.integer("steps_offset", 0);
         if (offset < 0 || offset >= process.timesteps()) {
             throw config.invalid("steps_offset", "in [0, num_train_timesteps)");
         }
         this.limit = clips(config, type) ? config.number("clip_sample_range", 1) : Double.POSITIVE_INFINITY;
         this.endsClean = isAncestral || config.flag("set_alpha_to_one", true);
-        this.replacement = type.isReplaced() ? replacement(config, type) : "";
         if (!spacing.equals(LEADING)) {
             process.requireEstimate(process.timesteps() - 1, config);
         }
     }
 
     /**
-     * Reads the {@code scheduler_config.json} of a model with betas.
+     * Reads the {@code scheduler_config.json} of a model with betas, after {@link #replaceSolver}.
      *
      * @param pipeline the pipeline's class; DDIMPipeline converts its scheduler to DDIM
      */
@@ -71,27 +63,21 @@ public final class BetaScheduler implements Scheduler {
         return config.flag("clip_sample", type.equals(SchedulerClass.DDPM) || type.equals(SchedulerClass.DDIM));
     }
 
-    private static String replacement(ConfigNode config, SchedulerClass type) {
-        List<String> unused = Stream.of(
-                        "use_karras_sigmas", "use_exponential_sigmas", "use_beta_sigmas", "use_lu_lambdas")
-                .filter(key -> config.flag(key, false))
-                .toList();
-        return "the model's %s is replaced by %s with the same settings%s"
-                .formatted(
-                        type.name(),
-                        SchedulerClass.DDIM.name(),
-                        unused.isEmpty() ? "" : ", but without " + String.join(" and ", unused));
-    }
-
-    /** Returns a hint if DDIM replaces the folder's scheduler, or if the folder's scheduler needs many steps. */
-    @Override
-    public Optional<Warning> hint() {
-        if (hasLargeVariance) {
-            return Optional.of(WarningKind.DDPM_NEEDS_MANY_STEPS.of(
-                    "with the sampler plain, this model's DDPM steps leave noise unless there are hundreds;"
-                            + " temperature 0 samples with DDIM, which needs about 10"));
+    /**
+     * Turns the configuration of any solver but DDPM, DDIM and LCM into that of DDIM on the same process, in place.
+     * Policy gradients need Gaussian steps.
+     */
+    public static void replaceSolver(ConfigNode config) {
+        SchedulerClass type = SchedulerClass.of(config);
+        if (type.isReplaced()) {
+            BetaProcess.restateForDdim(config, type);
+            ObjectNode own = (ObjectNode) config.node();
+            own.put(SchedulerClass.KEY, SchedulerClass.DDIM.name()).put("clip_sample", clips(config, type));
+            // Both start at the last timestep, but DDIM's fixed stride would miss the timesteps of linspace.
+            if (config.text(SPACING, LEADING).equals("linspace")) {
+                own.put(SPACING, "trailing");
+            }
         }
-        return WarningKind.SCHEDULER_REPLACED.ifAny(replacement);
     }
 
     @Override
@@ -120,12 +106,12 @@ public final class BetaScheduler implements Scheduler {
     }
 
     /**
-     * Returns the level that a step ends at. diffusers' DDIM goes back by a fixed number of timesteps; the other
-     * schedulers go to their next timestep.
+     * Returns the level that a step ends at. diffusers' DDIM goes back by a fixed number of timesteps; DDPM goes
+     * to its next timestep.
      */
     @Override
     public Level reached(Level from, Level next, int steps) {
-        if (!hasFixedStride) {
+        if (isAncestral) {
             return next;
         }
         int timestep = (int) from.time() - process.timesteps() / steps;
@@ -151,11 +137,12 @@ public final class BetaScheduler implements Scheduler {
 
     /**
      * Returns the deterministic DDIM step or, for DDPM, the posterior (equation 7), which uses the clipped estimate
-     * throughout.
+     * throughout. The large variance suits single timesteps only: over several, it leaves noise in the image
+     * (arXiv:2010.02502, table 1), so DDIM takes such a step.
      */
     @Override
     public Transition usual(Level from, Level to) {
-        if (!isAncestral) {
+        if (!isAncestral || (hasLargeVariance && from.time() - to.time() > 1)) {
             return step(from, to, 0);
         }
         double beta = beta(from, to);

@@ -11,7 +11,7 @@ record SchedulerClass(String name, double betaStart, double betaEnd, String beta
     static final SchedulerClass DDIM = withDdpmBetas("DDIMScheduler");
     static final SchedulerClass LCM = new SchedulerClass("LCMScheduler", 0.00085, 0.012, "scaled_linear");
 
-    private static final String KEY = "_class_name";
+    static final String KEY = "_class_name";
 
     /** The schedulers that DDIM replaces. They solve the same process, so DDIM can sample their models. */
     private static final List<SchedulerClass> SOLVERS = Stream.concat(
@@ -60,12 +60,5 @@ record SchedulerClass(String name, double betaStart, double betaEnd, String beta
     /** Returns whether DDIM is used in place of this scheduler. */
     boolean isReplaced() {
         return SOLVERS.contains(this);
-    }
-
-    /**
-     * Returns ᾱ of the last timestep under {@code rescale_betas_zero_snr}. Solvers that divide by it keep it above 0.
-     */
-    double minAlpha() {
-        return isReplaced() ? 0x1p-24 : 0;
     }
 }

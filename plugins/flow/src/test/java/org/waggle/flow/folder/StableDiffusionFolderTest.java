@@ -2,6 +2,7 @@ package org.waggle.flow.folder;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.within;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -115,18 +116,41 @@ class StableDiffusionFolderTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"DEISMultistepScheduler", "DPMSolverSDEScheduler", "LMSDiscreteScheduler"})
-    void ddimReplacesOtherSolversAndAnExportKeepsThem(String name) throws IOException {
+    void ddimReplacesOtherSolversAlsoInAnExport(String name) throws IOException {
         TinyPipeline pipeline = TinyPipeline.create(root);
         pipeline.scheduler(name, "'use_karras_sigmas': true, 'lambda_min_clipped': -Infinity");
 
         Model model = pipeline.open();
 
-        assertThat(model.hints())
-                .map(Warning::message)
-                .contains(
-                        "the model's %s is replaced by DDIMScheduler with the same settings, but without use_karras_sigmas"
-                                .formatted(name));
-        assertThat(model.spec().files().get(TinyPipeline.SCHEDULER)).contains(name, ": -Infinity");
+        assertThat(model.hints()).isEmpty();
+        assertThat(List.of(TinyPipeline.SCHEDULER, ModelIndex.FILE))
+                .map(model.spec().files()::get)
+                .allSatisfy(text -> assertThat(text).contains("DDIMScheduler").doesNotContain(name));
+        assertThat(model.spec().files().get(TinyPipeline.SCHEDULER)).contains(": -Infinity");
+    }
+
+    @Test
+    void ddimTakesTheStepsThatWouldLeaveDdpmsLargeVarianceInTheImage() throws IOException {
+        TinyPipeline pipeline = TinyPipeline.create(root);
+        pipeline.scheduler("DDPMScheduler", "'variance_type': 'fixed_large'");
+
+        Scheduler scheduler = shape(pipeline.open()).pipeline().scheduler();
+
+        List<Level> few = scheduler.levels(10);
+        List<Level> all = scheduler.levels(999);
+        assertThat(scheduler.usual(few.get(0), few.get(1))).isEqualTo(scheduler.step(few.get(0), few.get(1), 0));
+        assertThat(scheduler.usual(all.get(0), all.get(1)).std()).isCloseTo(Math.sqrt(0.02), within(1e-4));
+    }
+
+    @Test
+    void aSafetyCheckerIsDownloadedButMayBeAbsent() throws IOException {
+        TinyPipeline pipeline = TinyPipeline.create(root);
+        String checker = "{'safety_checker': ['stable_diffusion', 'StableDiffusionSafetyChecker'], ";
+        pipeline.write(
+                ModelIndex.FILE, Files.readString(root.resolve(ModelIndex.FILE)).replace("{", checker));
+
+        assertThat(new DiffusersFormat().alternatives(pipeline.folder())).containsExactly(SafetyChecker.WEIGHTS);
+        assertThat(pipeline.open().spec().files().get(ModelIndex.FILE)).doesNotContain("StableDiffusionSafetyChecker");
     }
 
     @ParameterizedTest
@@ -216,15 +240,16 @@ class StableDiffusionFolderTest {
     }
 
     @Test
-    void anEmbeddingOfSeveralVectorsGetsAHint() throws IOException {
+    void allVectorsOfAnEmbeddingCountOnceTowardsThePromptsLength() throws IOException {
         TinyPipeline pipeline = TinyPipeline.create(root);
         pipeline.write("tokenizer/added_tokens.json", "{'<toy>': 2, '<toy>_1': 3, '<toy>_2': 4, '<cat>': 5}");
 
-        assertThat(pipeline.open().hints())
-                .map(Warning::message)
-                .singleElement()
-                .asString()
-                .endsWith("write <toy> <toy>_1 <toy>_2");
+        DiffusionShape shape = shape(pipeline.open());
+
+        shape.validate(new int[] {0, 5, 5, 1});
+        for (int[] prompt : List.of(new int[] {0, 2, 1}, new int[] {0, 2, 3, 4, 1})) {
+            assertThatThrownBy(() -> shape.validate(prompt)).hasMessageContaining("Invalid prompt: 5 tokens");
+        }
     }
 
     @Test
