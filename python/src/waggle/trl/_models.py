@@ -195,6 +195,13 @@ def _reads_bitsandbytes(conversion: Any) -> bool:
 
 def _of_adapted(model: Any, tokenizer: Any, scratch: Path, pad: str | None) -> Source:
     config, inner = _adapters.trainable_config(model), _adapters.base(model)
+    # PEFT converts an adapter with one A and B for each expert only for Qwen3-MoE.
+    stacks = [name for name in getattr(config, "target_parameters", None) or () if name.endswith(("gate_up_proj", "down_proj"))]
+    if stacks and inner.config.model_type != "qwen3_moe":
+        raise Error(
+            f"Invalid model: PEFT could not load the trained adapter of {stacks[0]} (leave the experts out of"
+            " target_parameters, or pass model.merge_and_unload())"
+        )
     base = _of_object(inner, tokenizer, scratch, pad)
     unfrozen = [name for name, tensor in base_tensors(inner).items() if tensor.requires_grad]
     if unfrozen:

@@ -102,13 +102,13 @@ def test_matrices_larger_than_the_buffers_are_merged(waggle, name, folder, tmp_p
 
 
 @pytest.mark.parametrize("name", ["llama"])
-def test_a_hint_tells_how_much_of_a_small_update_is_rounded_away(waggle, name, folder, tmp_path):
+def test_a_small_update_survives_merging_into_16_bits(waggle, name, folder, tmp_path):
     base, adapter = converted(load_file(folder / WEIGHTS), torch.bfloat16), tmp_path / "adapter"
     save_adapter(name, sharded_copy(folder, tmp_path / "base", base), adapter)
-    save_file({key: tensor / 30 for key, tensor in load_file(adapter / ADAPTER).items()}, adapter / ADAPTER)
+    save_file({key: tensor / 100 for key, tensor in load_file(adapter / ADAPTER).items()}, adapter / ADAPTER)
 
     assert export(waggle, adapter, tmp_path / "exact") == ""
-    hint = export(waggle, adapter, tmp_path / "rounded", "--dtype", "base")
+    assert export(waggle, adapter, tmp_path / "rounded", "--dtype", "base") == ""
 
     update, kept = (
         torch.cat(
@@ -116,7 +116,10 @@ def test_a_hint_tells_how_much_of_a_small_update_is_rounded_away(waggle, name, f
         )
         for out in ("exact", "rounded")
     )
-    assert f"hint: merging in bfloat16 rounds away {1 - kept.dot(update) / update.dot(update):.0%} of the adapter's" in hint
+    nearest = converted(load_file(tmp_path / "exact" / WEIGHTS), torch.bfloat16)
+    left = torch.cat([(tensor.double() - base[key]).flatten() for key, tensor in sorted(nearest.items())])
+    assert left.dot(update) < 0.5 * update.dot(update)
+    assert float(kept.dot(update) / update.dot(update)) == pytest.approx(1, abs=0.2)
 
 
 @pytest.mark.parametrize("name", ["llama"])

@@ -55,7 +55,7 @@ def test_the_text_classes_adapter_of_stacked_experts_opens_and_merges(waggle, na
     assert_same_outputs(waggle, tmp_path / "adapter", cases)
     assert export(waggle, tmp_path / "adapter", tmp_path / "merged") == ""
     assert_same_outputs(waggle, tmp_path / "merged", cases)
-    assert "which PEFT skips" in export(waggle, tmp_path / "adapter", tmp_path / "alone", "--adapter-only")
+    assert "which PEFT would skip" in export(waggle, tmp_path / "adapter", tmp_path / "alone", "--adapter-only", code=2)
 
 
 @pytest.mark.parametrize("name", [TEXT])

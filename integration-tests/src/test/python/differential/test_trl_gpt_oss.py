@@ -6,6 +6,7 @@ import waggle.trl
 from peft import LoraConfig, get_peft_model
 from transformers import AutoTokenizer, GptOssConfig, GptOssForCausalLM
 from waggle.trl._changes import changed_weights
+from waggle.trl._models import source
 
 from architectures.mxfp4 import dequantized, packed_tensors, published_copy
 from differential import trl_script as script
@@ -33,6 +34,13 @@ def test_dequantized_experts_count_as_changed_only_once_they_are(published):
     assert changed_weights(model, published) == []
     model.model.layers[0].mlp.experts.down_proj.data += 1
     assert changed_weights(model, published) == ["model.layers.0.mlp.experts.down_proj"]
+
+
+def test_an_adapter_of_the_experts_is_refused_before_training(published, tmp_path):
+    config = LoraConfig(target_modules=["q_proj"], target_parameters=["experts.down_proj"])
+
+    with pytest.raises(waggle.Error, match=r"PEFT could not load the trained adapter of experts\.down_proj"):
+        source(get_peft_model(dequantized(published), config), None, tmp_path)
 
 
 @pytest.mark.usefixtures("spark")

@@ -7,6 +7,7 @@ import org.waggle.common.failure.RunException;
 
 /** Rounds float32 values to F32, BF16 or F16 as PyTorch does: to the nearest value, with ties to even. */
 public final class Narrowing {
+    private static final int BFLOAT_FRACTION_BITS = 7;
     private static final int HALF_FRACTION_BITS = 10;
     private static final int HALF_MIN_EXPONENT = -14;
     private static final float HALF_OVERFLOW = 65520;
@@ -23,6 +24,18 @@ public final class Narrowing {
         }
         short bits = bits(dtype, value);
         return dtype == Dtype.BF16 ? BFloat16.widen(bits) : Widening.half(bits);
+    }
+
+    /**
+     * Rounds a value up or down to BF16 or F16, with the probabilities that make the result's expectation the value.
+     *
+     * @param uniform a random number in [0, 1)
+     */
+    public static float roundedStochastically(Dtype dtype, float value, double uniform) {
+        int lastBit = dtype == Dtype.BF16
+                ? Math.max(Math.getExponent(value), Float.MIN_EXPONENT) - BFLOAT_FRACTION_BITS
+                : Math.max(Math.getExponent(value), HALF_MIN_EXPONENT) - HALF_FRACTION_BITS;
+        return (float) Math.scalb(Math.floor(Math.scalb((double) value, -lastBit) + uniform), lastBit);
     }
 
     /**

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class NarrowingTest {
     private static final TensorSpec HALF = new TensorSpec("w", Dtype.F16, 1);
@@ -22,6 +24,16 @@ class NarrowingTest {
                     })
                     .isEqualTo(new int[] {low, low | 0x8000, low, low + low % 2, low + 1});
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"BF16, 1, 0x1p-7", "BF16, -1.5, 0x1p-7", "F16, 0.25, 0x1p-12", "F16, 0, 0x1p-24"})
+    void aValueAQuarterOfTheWayToTheNextIsRoundedUpAQuarterOfTheTime(Dtype dtype, float below, float spacing) {
+        float value = below + spacing / 4;
+
+        assertThat(Narrowing.roundedStochastically(dtype, value, 0.749)).isEqualTo(below);
+        assertThat(Narrowing.roundedStochastically(dtype, value, 0.75)).isEqualTo(below + spacing);
+        assertThat(Narrowing.roundedStochastically(dtype, below, 0.999)).isEqualTo(below);
     }
 
     @Test

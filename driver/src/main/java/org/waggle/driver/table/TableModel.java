@@ -309,9 +309,10 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
     }
 
     /**
-     * Returns the column that is scored by default: {@code answer}, or else the one that SFT would train on.
+     * Returns the column that is scored by default: a generated {@code answer}, or else the one that SFT would train
+     * on.
      *
-     * @throws RunException if there is none
+     * @throws RunException if there is none, or another {@code answer} competes with it
      */
     public String reply(Dataset<Row> table, String input) {
         return CompletionColumn.usual(TableInputs.forScoring(TableColumns.of(table), model, input));
@@ -339,10 +340,9 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
                         : new CompletionLogProbs(rows, column.path(), column.isDocument()));
     }
 
-    /** Writes the model and its inference settings, and prints any hint about the export. */
+    /** Writes the model and its inference settings. */
     public void save(ModelExport export) {
-        export.write(model.model(), settings -> settings.saveFiles(model.settingsFiles()))
-                .ifPresent(InferenceHints::print);
+        export.write(model.model(), settings -> settings.saveFiles(model.settingsFiles()));
     }
 
     private static JavaSparkContext context(Dataset<Row> table) {

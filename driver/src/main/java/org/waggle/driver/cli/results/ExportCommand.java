@@ -55,7 +55,7 @@ public final class ExportCommand implements Runnable {
         InferenceModel saved = choice.read(storage, source);
         Model model = saved.model();
         model.hints().forEach(ModelOptions::printHint);
-        export.write(model, saved::saveTraining).ifPresent(ModelOptions::printHint);
+        export.write(model, saved::saveTraining);
         System.out.println(Storage.shown(folder));
     }
 }

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.waggle.common.data.Seed;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.weights.Dtype;
 import org.waggle.common.weights.Narrowing;
@@ -15,8 +16,16 @@ import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.SavedModules;
 import org.waggle.executor.model.Model;
 
-/** Writes W + scale B A one matrix at a time. The sum is computed in float32, and rounded once. Single use. */
+/**
+ * Writes W + scale B A one matrix at a time. The sum is computed in float32, and rounded once. Single use.
+ *
+ * <p>If W has 16 bits itself, the value nearest to W plus a small update is W again. Such a block of weights is rounded
+ * stochastically, which keeps the update in expectation, and adds noise of the order of any rounding's.
+ */
 final class AdapterMerge {
+    /** The share of an update that rounding to the nearest value must keep. */
+    private static final double ENOUGH_KEPT = 0.9;
+
     private final Model model;
     private final List<Parameter> parameters;
     private final Optional<Parameter> untiedHead;
@@ -25,8 +34,6 @@ final class AdapterMerge {
     private final WeightStream base;
     private final WeightStream adapter;
     private final double scale;
-    private double squaredNorm;
-    private double projection;
 
     AdapterMerge(Model model, Lora lora) {
         AdapterLayout layout = AdapterLayout.of(model.spec().shape(), lora);
@@ -42,12 +49,8 @@ final class AdapterMerge {
         this.scale = lora.scale();
     }
 
-    /**
-     * Writes every parameter of the model, and then an LM head that the adapter has untied.
-     *
-     * @return the share of the update U that survives rounding: (round(W + U) − round(W)) · U / (U · U)
-     */
-    double write(TensorDtypes dtypes, WeightFilesWriter writer) {
+    /** Writes every parameter of the model, and then an LM head that the adapter has untied. */
+    void write(TensorDtypes dtypes, WeightFilesWriter writer) {
         for (Parameter parameter : parameters) {
             AdapterLayout.Target target = targets.get(parameter);
             if (target != null) {
@@ -60,7 +63,6 @@ final class AdapterMerge {
             }
         }
         untiedHead.ifPresent(head -> whole(head).copy(dtypes.tensor(head), writer));
-        return squaredNorm == 0 ? 1 : projection / squaredNorm;
     }
 
     /** Reads the adapter's copy of a parameter, or else the base's values. */
@@ -73,26 +75,33 @@ final class AdapterMerge {
         float[] a = adapter.next(target.a().size());
         float[] b = adapter.next(target.b().size());
         long size = target.base().size();
+        Seed seed = new Seed(0).at(target.base().name());
         try (LowRankUpdate product = new LowRankUpdate(target, a, b, scale)) {
             for (long from = 0; from < size; from += WeightStream.BLOCK) {
                 float[] values = base.next(Math.min(WeightStream.BLOCK, size - from));
                 float[] update = product.read(from, values.length);
-                if (tensor.dtype() != Dtype.F32) {
-                    measure(tensor.dtype(), values, update);
-                }
+                boolean isKept = tensor.dtype() == Dtype.F32 || survivesRounding(tensor.dtype(), values, update);
                 for (int i = 0; i < values.length; i++) {
-                    values[i] += update[i];
+                    float sum = values[i] + update[i];
+                    values[i] = isKept
+                            ? sum
+                            : Narrowing.roundedStochastically(
+                                    tensor.dtype(), sum, seed.at(from + i).uniform());
                 }
                 writer.write(Narrowing.bytes(tensor, values));
             }
         }
     }
 
-    private void measure(Dtype dtype, float[] values, float[] update) {
+    /** Returns whether the share (round(W + U) − round(W)) · U / (U · U) of an update U is enough. */
+    private static boolean survivesRounding(Dtype dtype, float[] values, float[] update) {
+        double projection = 0;
+        double squaredNorm = 0;
         for (int i = 0; i < values.length; i++) {
             double change = Narrowing.rounded(dtype, values[i] + update[i]) - Narrowing.rounded(dtype, values[i]);
             projection += change * update[i];
             squaredNorm += (double) update[i] * update[i];
         }
+        return projection >= ENOUGH_KEPT * squaredNorm;
     }
 }

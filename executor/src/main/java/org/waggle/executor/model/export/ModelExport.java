@@ -13,8 +13,6 @@ import org.apache.hadoop.fs.Path;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.storage.Storage;
-import org.waggle.common.warning.Warning;
-import org.waggle.common.warning.WarningKind;
 import org.waggle.common.weights.Dtype;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.common.weights.WeightFilesWriter;
@@ -43,9 +41,6 @@ import org.waggle.executor.model.storage.FrozenTensors;
  * @param contents what is written of a model with an adapter
  */
 public record ModelExport(Storage storage, Path folder, ExportDtype dtype, Contents contents) {
-    /** The fraction of an adapter's update that should survive rounding. Below it, the user gets a hint. */
-    private static final double ENOUGH_KEPT = 0.9;
-
     /** Selects whether an export holds the complete model or only its LoRA adapter. */
     public enum Contents {
         /** A complete model, with any adapter merged into its dequantized base. */
@@ -66,32 +61,44 @@ public record ModelExport(Storage storage, Path folder, ExportDtype dtype, Conte
      * Writes a model with its prompt settings. A failure leaves no folder.
      *
      * @param settings saves further settings
-     * @return a hint if the dtype rounds away much of the adapter's update, or if PEFT would skip some of the adapter
-     * @throws RunException if the folder exists, the adapter to write is missing, or a weight overflows the dtype
+     * @throws RunException if the folder exists, the adapter to write is missing or has no form that PEFT loads, or a
+     *     weight overflows the dtype
      */
-    public Optional<Warning> write(Model model, Consumer<SavedSettings> settings) {
+    public void write(Model model, Consumer<SavedSettings> settings) {
         check();
-        if (contents == Contents.ADAPTER_ONLY && !(model.spec().adapter() instanceof Lora)) {
-            throw RunException.input(
-                    "Cannot write only the adapter: the model has none (write the whole model, or use a run that trained with LoRA)");
+        if (contents == Contents.ADAPTER_ONLY) {
+            requireAdapter(model.spec());
         }
         BaseFingerprint.requireUnchanged(model.spec(), model.base());
         Function<String, TensorDtypes> dtypes = dtype.resolve(storage, model);
         TensorDtypes trained = dtypes.apply(model.spec().weightsFile());
         try {
             settings.accept(new SavedSettings(storage, folder));
-            if (contents == Contents.ADAPTER_ONLY && model.spec().adapter() instanceof Lora lora) {
+            if (contents == Contents.ADAPTER_ONLY) {
                 writeFiles(ModelFolder.small(model.spec()));
                 PipelineLora.of(model).ifPresent(pipeline -> pipeline.write(storage, folder, trained));
                 writeAdapter(model, trained);
-                return LoraTargets.of(model.spec().shape()).stackedHint(lora.targets());
+            } else {
+                writeFiles(smallFiles(model.spec(), dtypes));
+                FrozenFiles.write(model.spec(), storage, folder, "", dtypes);
+                writeMerged(model, trained);
             }
-            writeFiles(smallFiles(model.spec(), dtypes));
-            FrozenFiles.write(model.spec(), storage, folder, "", dtypes);
-            return writeMerged(model, trained);
         } catch (RuntimeException e) {
             deleteAfter(e);
             throw e;
+        }
+    }
+
+    private static void requireAdapter(ModelSpec spec) {
+        if (!(spec.adapter() instanceof Lora lora)) {
+            throw RunException.input(
+                    "Cannot write only the adapter: the model has none (write the whole model, or use a run that trained with LoRA)");
+        }
+        List<String> stacked = LoraTargets.of(spec.shape()).stackedAmong(lora.targets());
+        if (!stacked.isEmpty()) {
+            throw RunException.input(
+                    "Cannot write only the adapter: its targets %s adapt each routed expert, which PEFT would skip when it loads the adapter (write the whole model)",
+                    stacked);
         }
     }
 
@@ -170,7 +177,7 @@ public record ModelExport(Storage storage, Path folder, ExportDtype dtype, Conte
         }
     }
 
-    private Optional<Warning> writeMerged(Model model, TensorDtypes dtypes) {
+    private void writeMerged(Model model, TensorDtypes dtypes) {
         ModelSpec spec = model.spec();
         List<Parameter> parameters = spec.shape().layout().parameters();
         FrozenTensors frozen = FrozenTensors.of(spec.shape(), model.base());
@@ -180,15 +187,13 @@ public record ModelExport(Storage storage, Path folder, ExportDtype dtype, Conte
                 spec.weightsFile(),
                 frozen.after(dtypes.tensors(with(parameters, untiedHead(spec)))),
                 WeightFilesWriter.LARGEST_FILE_BYTES)) {
-            double kept = 1;
             if (spec.adapter() instanceof Lora lora) {
-                kept = new AdapterMerge(model, lora).write(dtypes, writer);
+                new AdapterMerge(model, lora).write(dtypes, writer);
             } else {
                 copy(model.base(), parameters, dtypes, writer);
             }
             frozen.copyTo(writer);
             writer.finish();
-            return kept < ENOUGH_KEPT ? Optional.of(roundingHint(dtypes, kept)) : Optional.empty();
         }
     }
 
@@ -196,11 +201,5 @@ public record ModelExport(Storage storage, Path folder, ExportDtype dtype, Conte
             InitialWeights weights, List<Parameter> parameters, TensorDtypes dtypes, WeightFilesWriter writer) {
         WeightStream values = new WeightStream(weights, parameters);
         dtypes.tensors(parameters).forEach(tensor -> values.copy(tensor, writer));
-    }
-
-    private static Warning roundingHint(TensorDtypes dtypes, double kept) {
-        return WarningKind.MERGE_ROUNDING.of(
-                "merging in %s rounds away %d%% of the adapter's update (to keep it, write only the adapter, or write and load the model in float32)"
-                        .formatted(dtypes.name(), Math.round(100 * (1 - kept))));
     }
 }

@@ -67,28 +67,17 @@ public record LoraTargets(List<String> modules, Set<String> stacked) {
                 .map(target -> "Invalid %s: %s (must be among %s)".formatted(key, target, names()));
     }
 
-    /** Returns a hint if PEFT cannot load an adapter with these targets. */
+    /** Returns those of the targets that select {@link #stacked} experts. */
+    public List<String> stackedAmong(List<String> targets) {
+        return targets.stream().filter(selectors(stacked)::contains).toList();
+    }
+
+    /** Returns a warning if PEFT, which fuses two projections of each expert, refuses these targets. */
     public Optional<Warning> hint(List<String> targets) {
-        return stackedHint(targets).or(() -> unpairedHint(targets));
-    }
-
-    /** Returns a hint if the targets select {@link #stacked} experts. */
-    public Optional<Warning> stackedHint(List<String> targets) {
-        List<String> ofStacked =
-                targets.stream().filter(selectors(stacked)::contains).toList();
-        return ofStacked.isEmpty()
-                ? Optional.empty()
-                : Optional.of(WarningKind.STACKED_EXPERT_TARGETS.of(
-                        ("the targets %s adapt each routed expert, which PEFT skips when it loads the adapter (merge it"
-                                        + " with waggle export, or choose targets among %s)")
-                                .formatted(ofStacked, allLinear())));
-    }
-
-    private Optional<Warning> unpairedHint(List<String> targets) {
-        return hasExperts() && targets.contains("gate_proj") != targets.contains("up_proj")
+        return hasExperts() && stacked.isEmpty() && targets.contains("gate_proj") != targets.contains("up_proj")
                 ? Optional.of(WarningKind.UNPAIRED_EXPERT_TARGETS.of(
                         "PEFT with transformers 5 cannot load an adapter on only one of the experts' gate_proj and"
-                                + " up_proj (target both or neither, or merge it with waggle export)"))
+                                + " up_proj (target both or neither, or accept that only the merged model opens there)"))
                 : Optional.empty();
     }
 

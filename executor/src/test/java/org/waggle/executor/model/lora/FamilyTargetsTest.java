@@ -39,13 +39,12 @@ class FamilyTargetsTest {
     }
 
     @Test
-    void aTargetThatSelectsStackedExpertsGetsAHint() {
+    void stackedExpertsAreFoundAndGetNoWarning() {
         LoraTargets targets = LoraTargets.of(shape("qwen3_5_moe_text"));
 
-        assertThat(targets.hint(List.of("q_proj", "down_proj")).orElseThrow().message())
-                .startsWith("the targets [down_proj] adapt each routed expert, which PEFT skips")
-                .contains("shared_expert.down_proj");
-        assertThat(targets.hint(targets.allLinear())).isEmpty();
+        assertThat(targets.stackedAmong(List.of("q_proj", "down_proj"))).containsExactly("down_proj");
+        assertThat(targets.stackedAmong(targets.allLinear())).isEmpty();
+        assertThat(targets.hint(List.of("up_proj"))).isEmpty();
     }
 
     @ParameterizedTest

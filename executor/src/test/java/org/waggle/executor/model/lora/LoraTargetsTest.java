@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.config.ModelConfig;
 
@@ -81,6 +82,7 @@ class LoraTargetsTest {
     void halfOfTheExpertsFusedProjectionGetsAHint() {
         assertThat(of("qwen3_moe").hint(List.of("up_proj")).orElseThrow().message())
                 .contains("PEFT", "both or neither");
+        assertThat(WarningKind.UNPAIRED_EXPERT_TARGETS.isRefusal()).isTrue();
         assertThat(of("qwen3_moe").hint(List.of("gate_proj", "up_proj"))).isEmpty();
         assertThat(of("qwen3_moe").hint(List.of("down_proj"))).isEmpty();
         assertThat(of("llama").hint(List.of("up_proj"))).isEmpty();
