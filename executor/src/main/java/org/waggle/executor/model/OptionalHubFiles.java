@@ -32,9 +32,11 @@ import org.waggle.executor.prompt.ChatTemplate;
 record OptionalHubFiles(HubEnvironment environment, HubId pinned) {
     private static final Pattern GENERATING = Pattern.compile("CausalLM|LMHead|ConditionalGeneration");
     private static final String TOKENIZER_CONFIG = "tokenizer_config.json";
-    private static final List<String> PROMPT_FILES =
-            List.of(ChatTemplate.FILE, ChatTemplate.PROCESSOR_FILE, TOKENIZER_CONFIG, SavedSettings.PROMPTS_FILE);
-    private static final List<String> OTHER_FILES = List.of(
+    private static final List<String> FILES = List.of(
+            ChatTemplate.FILE,
+            ChatTemplate.PROCESSOR_FILE,
+            TOKENIZER_CONFIG,
+            SavedSettings.PROMPTS_FILE,
             ModelFolder.GENERATION,
             "special_tokens_map.json",
             "added_tokens.json",
@@ -49,9 +51,9 @@ record OptionalHubFiles(HubEnvironment environment, HubId pinned) {
 
     /**
      * Downloads the model's metadata files, unless the cache is known to have all. If the download is not possible,
-     * keeps a warning that names the missing files.
+     * keeps a warning that names the files that may be missing.
      *
-     * @throws RunException if a file that decides the prompt format is known to be missing
+     * @throws RunException if a file that changes the model's outputs is known to be missing
      */
     void complete(List<String> metadata) {
         if (CHECKED.containsKey(snapshot())) {
@@ -69,23 +71,29 @@ record OptionalHubFiles(HubEnvironment environment, HubId pinned) {
     }
 
     private Optional<Warning> gaps() {
-        List<String> missing = missing(
-                Stream.concat(PROMPT_FILES.stream(), OTHER_FILES.stream()).toList());
-        if (missing.stream().anyMatch(PROMPT_FILES::contains)) {
+        List<String> missing = missing(FILES).stream().filter(this::isUsed).toList();
+        if (!missing.isEmpty()) {
             throw RunException.input(
                     "Cannot read model %s: its cached copy lacks %s, which cannot be downloaded now (with network access"
                             + " and without HF_HUB_OFFLINE, run: %s)",
                     pinned, String.join(", ", missing), command(missing));
         }
-        List<String> files = listing().isPresent() ? missing : doubtful();
-        String gap = listing().isPresent()
-                ? "lacks " + String.join(", ", files)
-                : "has no %s, and the Hub cannot be asked whether the model has a chat template or further stop tokens"
-                        .formatted(String.join(" or ", files));
+        // Every repository has this file, and only a download of all files fetches it.
+        boolean isWhole = Files.exists(snapshot().resolve(".gitattributes"));
+        List<String> files = listing().isPresent() || isWhole ? List.of() : doubtful();
         return files.isEmpty()
                 ? Optional.empty()
                 : Optional.of(WarningKind.INCOMPLETE_CACHED_MODEL.of(
-                        "the cached copy of %s %s (run: %s)".formatted(pinned, gap, command(files))));
+                        "the cached copy of %s has no %s, and the Hub cannot be asked whether the model has a chat template or further stop tokens (run: %s)"
+                                .formatted(pinned, String.join(" or ", files), command(files))));
+    }
+
+    /** A classifier needs no generation settings, so transformers does not download them. */
+    private boolean isUsed(String file) {
+        return !file.equals(ModelFolder.GENERATION)
+                || GENERATING
+                        .matcher(json(ModelFolder.CONFIG).path("architectures").toString())
+                        .find();
     }
 
     private boolean download(List<String> metadata) {
@@ -118,11 +126,8 @@ record OptionalHubFiles(HubEnvironment environment, HubId pinned) {
      */
     private List<String> doubtful() {
         boolean hasTemplate = json(TOKENIZER_CONFIG).hasNonNull("chat_template");
-        boolean generates = GENERATING
-                .matcher(json(ModelFolder.CONFIG).path("architectures").toString())
-                .find();
         return Stream.of(ChatTemplate.FILE, ModelFolder.GENERATION)
-                .filter(file -> file.equals(ChatTemplate.FILE) ? !hasTemplate : generates)
+                .filter(file -> file.equals(ChatTemplate.FILE) ? !hasTemplate : isUsed(file))
                 .filter(file -> !Files.exists(snapshot().resolve(file))
                         && !environment.cache().isKnownAbsent(pinned, file))
                 .toList();

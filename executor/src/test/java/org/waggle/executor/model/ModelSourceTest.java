@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.waggle.common.recipe.WarningsRecipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.storage.UserEnvironment;
 import org.waggle.common.weights.WeightFiles;
@@ -141,7 +142,27 @@ class ModelSourceTest {
     }
 
     @Test
-    void aTemplateThatMayBeMissingOfflineIsAWarningOfTheModel() throws IOException {
+    void listedStopTokensThatAreMissingOfflineAreRefused() throws IOException {
+        cacheWithoutTheTemplate();
+        Files.delete(snapshot().resolve(ModelFolder.GENERATION));
+        list(ModelFolder.GENERATION);
+        set("HF_HUB_OFFLINE", "1");
+
+        assertThatThrownBy(() -> open("acme/qwen3"))
+                .hasMessageContaining("its cached copy lacks generation_config.json");
+    }
+
+    @Test
+    void aWholeDownloadOfAModelWithoutATemplateIsCompleteOffline() throws IOException {
+        cacheWithoutTheTemplate();
+        Files.createFile(snapshot().resolve(".gitattributes"));
+        set("HF_HUB_OFFLINE", "1");
+
+        assertThat(open("acme/qwen3").hints()).isEmpty();
+    }
+
+    @Test
+    void aTemplateThatMayBeMissingOfflineIsAWarningThatStopsARun() throws IOException {
         cacheWithoutTheTemplate();
         set("HF_HUB_OFFLINE", "1");
 
@@ -149,6 +170,8 @@ class ModelSourceTest {
 
         assertThat(model.hints()).singleElement().satisfies(hint -> {
             assertThat(hint.name()).isEqualTo("incomplete-cached-model");
+            assertThat(new WarningsRecipe(false, List.of()).forbids(hint.name()))
+                    .isTrue();
             assertThat(hint.message()).contains("has no chat_template.jinja", "hf download acme/qwen3");
         });
     }

@@ -48,9 +48,7 @@ class UnreadPartsTest {
                 "adapter_model.bin",
                 "new_embeddings.safetensors",
                 "model-00001-of-00002.safetensors",
-                "model.fp16.safetensors",
                 "value_head.pt",
-                "model-finetuned.gguf",
                 "best/model.safetensors",
                 "actor/huggingface/pytorch_model.bin"
             })
@@ -67,6 +65,7 @@ class UnreadPartsTest {
                 "onnx/model.onnx onnx/model_q4.onnx runs/Oct31/events.out.tfevents.1 training_args.bin",
                 "original/consolidated.00.pth original/params.json original/tokenizer.model",
                 "consolidated.safetensors params.json",
+                "gemma-2b.gguf model.nemo model.fp16.safetensors",
                 "pytorch_model.bin pytorch_model-00001-of-00002.bin tf_model.h5 flax_model.msgpack",
                 "openvino/openvino_model.bin coreml/float32.mlpackage/weights/weight.bin .cache/old.safetensors",
                 // The output folder and a checkpoint of transformers' Trainer.
@@ -75,7 +74,7 @@ class UnreadPartsTest {
                 // Waggle's value head, and the output folder of waggle.trl.
                 "critic/critic.safetensors critic.safetensors",
                 "run-2/recipe.yaml run-2/checkpoints/step-000001/policy/model.safetensors",
-                "inputs/from-memory-0123456789abcdef/model.safetensors"
+                "inputs/from-memory-0123456789abcdef/model.safetensors replaced-0123abcd/model.safetensors"
             })
     void copiesAndTrainingStateAreNotReported(String files) throws IOException {
         create(model, files.split(" ", -1));
@@ -126,10 +125,19 @@ class UnreadPartsTest {
     }
 
     @Test
+    void anotherModelOrAdapterInASubfolderIsNoPartOfIt() throws IOException {
+        Path elsewhere = folder.resolve("elsewhere");
+        Files.move(GoldenModels.copy("models/qwen3", elsewhere), model.resolve("best"));
+        Files.move(GoldenModels.copy("lora-qwen3", elsewhere), adapter.resolve("final_checkpoint"));
+
+        assertThat(hints(adapter)).isEmpty();
+    }
+
+    @Test
     void aLinkToTheFolderItselfEndsTheSearch() throws IOException {
         Files.createSymbolicLink(model.resolve("loop"), model);
 
-        assertThat(message(model, "unread-weights")).contains("loop/model.safetensors");
+        assertThat(hints(model)).isEmpty();
     }
 
     @ParameterizedTest

@@ -30,7 +30,7 @@ public record UnreadParts(Storage storage, Path folder, Optional<Path> base) {
         // Whoever names an adapter inside its base's folder has chosen among the weights there.
         Optional<Warning> ofBase = base.filter(path -> !Folders.contains(path, folder.getParent()))
                 .flatMap(path -> ofFullModel(path, spec));
-        return Stream.concat(new UnreadWeights(storage, folder).besideAdapter(base).stream(), ofBase.stream());
+        return Stream.concat(new UnreadWeights(storage, folder).besideAdapter().stream(), ofBase.stream());
     }
 
     private Optional<Warning> ofFullModel(Path path, ModelSpec spec) {

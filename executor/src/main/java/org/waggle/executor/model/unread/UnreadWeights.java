@@ -20,9 +20,9 @@ public record UnreadWeights(Storage storage, Path folder) {
     /** A value head, which is read by the runs that have one. */
     private static final String CRITIC = "(critic/)?critic\\.safetensors";
 
-    /** The same weights as pickles, and in the layouts of Meta's and Mistral's own code. */
-    private static final Pattern BESIDE_MODEL =
-            Pattern.compile(CRITIC + "|pytorch_model[^/]*\\.bin|consolidated[^/]*|openvino_[^/]*\\.bin");
+    /** The same weights as pickles, in another precision, and in the layouts of Meta's and Mistral's own code. */
+    private static final Pattern BESIDE_MODEL = Pattern.compile(CRITIC
+            + "|model\\.(fp|bf)\\d+[^/]*|pytorch_model[^/]*\\.bin|consolidated[^/]*|openvino_[^/]*\\.bin");
 
     /**
      * The adapter in each of its formats, TRL's copy of it as the reference policy, and full weights, which the
@@ -39,18 +39,18 @@ public record UnreadWeights(Storage storage, Path folder) {
     /** Reports the weights files beside those of a full language model. */
     Optional<Warning> besideModel() {
         try (WeightFiles read = WeightFiles.open(storage, new Path(folder, WeightFiles.MODEL))) {
-            return except(BESIDE_MODEL.asMatchPredicate().or(read.fileNames()::contains), Optional.empty());
+            return except(BESIDE_MODEL.asMatchPredicate().or(read.fileNames()::contains));
         }
     }
 
-    /** Reports the weights files beside an adapter, except those of its base model. */
-    Optional<Warning> besideAdapter(Optional<Path> base) {
-        return except(BESIDE_ADAPTER.asMatchPredicate(), base);
+    /** Reports the weights files beside an adapter. */
+    Optional<Warning> besideAdapter() {
+        return except(BESIDE_ADAPTER.asMatchPredicate());
     }
 
     /** Reports the adapters and textual inversions in the folder of a diffusion pipeline. */
     Optional<Warning> besidePipeline() {
-        return except(PIPELINE_ADDITIONS.asMatchPredicate().negate(), Optional.empty());
+        return except(PIPELINE_ADDITIONS.asMatchPredicate().negate());
     }
 
     /** Reports stored tensors that the configuration does not use. As in transformers, they are not an error. */
@@ -63,8 +63,8 @@ public record UnreadWeights(Storage storage, Path folder) {
                 .toList();
     }
 
-    private Optional<Warning> except(Predicate<String> isKnown, Optional<Path> skipped) {
-        List<String> unread = new WeightsSearch(storage, folder, skipped)
+    private Optional<Warning> except(Predicate<String> isKnown) {
+        List<String> unread = new WeightsSearch(storage, folder)
                 .files().stream().filter(isKnown.negate()).toList();
         return unread.isEmpty()
                 ? Optional.empty()
