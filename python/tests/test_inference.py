@@ -100,6 +100,14 @@ def test_a_limit_is_an_error_of_the_call(base, keys, message):
         base.transform(ROWS, **keys)
 
 
+def test_score_chooses_an_answer_over_a_completion_only_if_it_was_generated(base):
+    answered = base.transform(ROWS[:1], max_tokens=3)
+
+    assert base.score(answered).first().score == base.score(answered, reply="answer").first().score
+    with pytest.raises(waggle.Error, match=r"the table has answer and completion \(name one with reply=\)"):
+        base.score([ROWS[0] | {"answer": "1"}])
+
+
 def test_a_qlora_model_scores_on_its_quantized_base(spark, tmp_path):
     def score(model, **keys):
         return model.score(ROWS[:1], **keys).first().score

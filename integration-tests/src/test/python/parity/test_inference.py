@@ -56,7 +56,7 @@ def test_greedy_decoding_applies_the_models_generation_settings(waggle, key, tmp
     file.write_text(json.dumps(json.loads(file.read_text()) | {key: value}))
     expected = greedy_tokens(tmp_path)
 
-    actual = waggle("generate", tmp_path, *PROMPTS, "--max-tokens", str(NEW_TOKENS))
+    actual = waggle("generate", tmp_path, *(f"--prompt={prompt}" for prompt in PROMPTS), "--max-tokens", str(NEW_TOKENS))
 
     assert expected != plain
     texts = tokenizer.batch_decode(expected, skip_special_tokens=True)

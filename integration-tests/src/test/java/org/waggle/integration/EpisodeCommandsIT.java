@@ -135,9 +135,10 @@ class EpisodeCommandsIT {
     }
 
     private void assertItsEnvironmentIsLoadedOnlyOnRequest(String run) {
-        assertThat(succeeded(Waggle.run("generate", run, "--chat=Hi", "--max-tokens=2"))
-                        .err())
-                .contains("trained with the environment counter", "add --environment " + run);
+        assertRefused(Waggle.run("generate", run, "Hi"), "with the environment counter; add --environment " + run);
+        assertThat(succeeded(Waggle.run("generate", run, "Hi", "--environment=none", "--max-tokens=2"))
+                        .out())
+                .doesNotContain("Start at ");
         assertThat(succeeded(Waggle.run("generate", run, "--environment", run, "Hi"))
                         .out())
                 .containsSubsequence(

@@ -62,7 +62,7 @@ class GenerationSettingsIT {
 
     @Test
     void generateAppliesThemWithoutAHint() {
-        Waggle.Outcome outcome = Waggle.run("generate", model.toString(), "Hello", "--max-tokens", "3");
+        Waggle.Outcome outcome = Waggle.run("generate", model.toString(), "--prompt=Hello", "--max-tokens", "3");
 
         assertThat(outcome.out().strip()).isEqualTo("Hellozzz");
         assertThat(outcome.err()).doesNotContain("generation_config.json");

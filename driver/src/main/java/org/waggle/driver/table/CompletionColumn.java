@@ -6,7 +6,6 @@ import java.util.stream.Stream;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.table.TableColumns.Resolved;
 import org.waggle.executor.prompt.task.RowTask;
 import org.waggle.executor.rollout.inference.InferenceModel;
@@ -53,10 +52,10 @@ record CompletionColumn(TableInputs inputs, String path) {
     }
 
     /**
-     * Returns the column to score by default: {@code answer}, where generated completions go by default, or else the
-     * column that SFT would train on.
+     * Returns the column to score by default: {@code answer} if {@code transform} wrote it, or else the column that SFT
+     * would train on.
      *
-     * @throws RunException if the table has neither column
+     * @throws RunException if the table has neither column, or another {@code answer} beside the latter
      */
     static String usual(TableInputs inputs) {
         Map<String, String> roles = inputs.roles();
@@ -66,10 +65,13 @@ record CompletionColumn(TableInputs inputs, String path) {
                 .findFirst()
                 .or(() -> Optional.of(inputs.prompt()).filter(column -> RowTask.isPlainText(roles)));
         if (inputs.table().has(RowTask.ANSWER)) {
-            trained.filter(column -> !inputs.table().areSame(column, RowTask.ANSWER))
-                    .ifPresent(column -> InferenceHints.print(WarningKind.AMBIGUOUS_SCORED_COLUMN.of(
-                            "the column answer is scored, but training would read %s (name one with reply=)"
-                                    .formatted(column))));
+            boolean isGenerated = inputs.table().has(RowTask.ANSWER + TableModel.REASON);
+            trained.filter(column -> !isGenerated && !inputs.table().areSame(column, RowTask.ANSWER))
+                    .ifPresent(column -> {
+                        throw RunException.input(
+                                "Cannot infer which column to score: the table has answer and %s (name one with reply=)",
+                                column);
+                    });
             return RowTask.ANSWER;
         }
         return trained.orElseThrow(() -> RunException.input(

@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.waggle.common.recipe.resolve.StoredPrompts;
+import org.waggle.executor.model.SavedSettings;
 
 @Tag("slow")
 class UnreadModelPartsTest {
@@ -36,10 +39,28 @@ class UnreadModelPartsTest {
     }
 
     @Test
-    void checkNamesAnAdapterThatVerlLeftInASubfolder() throws IOException {
+    void checkRefusesAnAdapterThatVerlLeftInASubfolder() throws IOException {
         copy("lora-qwen3", model.resolve("lora_adapter"));
 
-        assertThat(check(GRPO, "")).contains("lora_adapter/adapter_model.safetensors");
+        Said said = checked(GRPO, "");
+
+        assertThat(said.code()).isEqualTo(2);
+        assertThat(said.err()).contains("Cannot start the run", "lora_adapter/adapter_model.safetensors");
+    }
+
+    @Test
+    void generateAppliesTheChatTemplateToAnArgumentButNotToPlainText() {
+        String asChat = generated("--chat=3 + 4");
+
+        assertThat(generated("3 + 4")).isEqualTo(asChat);
+        assertThat(generated("--prompt=3 + 4")).startsWith("3 + 4").isNotEqualTo(asChat);
+    }
+
+    @Test
+    void generateContinuesTheTextOfAModelThatWasTrainedOnDocuments() throws IOException {
+        Files.writeString(model.resolve(SavedSettings.COLUMNS_FILE), StoredPrompts.writeColumns(Map.of("prompt", "text")));
+
+        assertThat(generated("3 + 4")).isEqualTo(generated("--prompt=3 + 4"));
     }
 
     @Test
@@ -79,9 +100,19 @@ class UnreadModelPartsTest {
         Files.writeString(model.resolve("generation_config.json"), json);
     }
 
-    private String check(String phase, String modelKeys) throws IOException {
+    private String generated(String prompt) {
+        Said said = Said.to("", "generate", model.toString(), prompt, "--max-tokens=4", "--temperature=0");
+        assertThat(said.code()).as(said.err()).isZero();
+        return said.out();
+    }
+
+    private Said checked(String phase, String modelKeys) throws IOException {
         Path recipe = Files.writeString(folder.resolve("recipe.yaml"), RECIPE.formatted(model, modelKeys, phase));
-        Said said = Said.to("", "check", recipe.toString());
+        return Said.to("", "check", recipe.toString());
+    }
+
+    private String check(String phase, String modelKeys) throws IOException {
+        Said said = checked(phase, modelKeys);
         assertThat(said.code()).as(said.err()).isZero();
         return said.out() + said.err();
     }

@@ -211,7 +211,7 @@ public final class EvaluateCommand implements Runnable {
     }
 
     private void requireTaskForItsOptions() {
-        if (task.environment().isGiven() && (measuresReward() || !task.isGiven())) {
+        if (task.environment().isSet() && (measuresReward() || !task.isGiven())) {
             throw RunException.input(
                     "Invalid --environment: it needs a model and --task (a run or a recipe is evaluated with its own"
                             + " environment; change that with --set environment=SPEC)");

@@ -24,7 +24,6 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Components;
 import org.waggle.common.spi.Sampler;
-import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.cli.option.EnvironmentOption;
 import org.waggle.driver.cli.option.GenerationOptions;
 import org.waggle.driver.cli.option.GpuOption;
@@ -44,7 +43,10 @@ import org.waggle.executor.model.policy.MediaShape;
 import org.waggle.executor.model.policy.OpenPolicy;
 import org.waggle.executor.model.policy.SlotPlanner;
 import org.waggle.executor.model.policy.SlotPlanner.Workload;
+import org.waggle.executor.model.policy.TokenizerCache;
+import org.waggle.executor.prompt.PromptInspection;
 import org.waggle.executor.prompt.image.ImageMessages;
+import org.waggle.executor.prompt.task.RowTask;
 import org.waggle.executor.rollout.inference.EpisodeRunner;
 import org.waggle.executor.rollout.inference.InferenceGenerator;
 import org.waggle.executor.rollout.inference.InferenceModel;
@@ -78,7 +80,7 @@ public final class GenerateCommand implements Callable<Integer> {
             arity = "0..*",
             paramLabel = "[RUN|DIR] PROMPT",
             description = "A model folder, a Hub id, or a run folder (uses its final model), unless --model is set;"
-                    + " then the prompts.")
+                    + " then the prompts, which are formatted as in training, or with a published model's chat template.")
     private List<String> words = List.of();
 
     @Option(
@@ -87,7 +89,7 @@ public final class GenerateCommand implements Callable<Integer> {
             description = "Model folder, Hub id or run folder; alternative to the first argument.")
     private @Nullable String model;
 
-    @Option(names = "--prompt", paramLabel = "TEXT", description = "Plain-text prompt; may be repeated.")
+    @Option(names = "--prompt", paramLabel = "TEXT", description = "Plain text to continue, without a chat template; may be repeated.")
     private List<String> prompts = List.of();
 
     @Option(
@@ -100,7 +102,7 @@ public final class GenerateCommand implements Callable<Integer> {
             names = "--system",
             defaultValue = "",
             paramLabel = "TEXT",
-            description = "System message for --chat and --environment (default: the one the model was trained with).")
+            description = "System message for a chat (default: the one the model was trained with).")
     private String system = "";
 
     @Mixin
@@ -144,6 +146,8 @@ public final class GenerateCommand implements Callable<Integer> {
             description = "Random seed for sampling (default: ${DEFAULT-VALUE}).")
     private long seed;
 
+    private boolean isChat;
+
     @Override
     public Integer call() {
         InferenceModel saved = precision.applyTo(choice.read(Storages.open(), source()));
@@ -157,6 +161,7 @@ public final class GenerateCommand implements Callable<Integer> {
         outputs.requireNone();
         List<Problem> problems = images.addedTo(problems(), saved.spec());
         Optional<EnvironmentSpec> named = environment.read(new SparkOptions(), source());
+        isChat = !chats.isEmpty() || images.areGiven() || (prompts.isEmpty() && readsAsMessages(saved, problems));
         InferencePlan plan = InferencePlan.of(saved, sharedGpu());
         return plan.run(MemoryAdvice.GENERATING_COMMAND, () -> {
             named.ifPresentOrElse(spec -> play(saved, problems, spec, plan), () -> complete(saved, problems, plan));
@@ -164,9 +169,15 @@ public final class GenerateCommand implements Callable<Integer> {
         });
     }
 
+    /** Whether training would apply the chat template to these prompts, which it does not to documents. */
+    private static boolean readsAsMessages(InferenceModel saved, List<Problem> problems) {
+        PromptInspection format = new PromptInspection(TokenizerCache.prompts(saved.spec()));
+        return !RowTask.isPlainText(saved.columns()) && problems.stream().anyMatch(format::usesTemplate);
+    }
+
     private void complete(InferenceModel saved, List<Problem> problems, InferencePlan plan) {
         SlotPlanner plain = slots.planner(plan, Workload.TEXTS);
-        try (InferenceGenerator open = open(isChat() ? saved.chat(system, Map.of()) : saved.plain())) {
+        try (InferenceGenerator open = open(isChat ? saved.chat(system, Map.of()) : saved.plain())) {
             SamplingSettings settings =
                     sampling.settings(open.generation(), open.remainingContext(problems), search.areGiven() ? 1 : 0);
             open.generation().ignoredBy(settings).ifPresent(ModelOptions::printHint);
@@ -276,17 +287,11 @@ public final class GenerateCommand implements Callable<Integer> {
 
     private void stream(InferenceGenerator open, Problem problem, SamplingSettings settings, Seed draws) {
         System.out.print(shownBefore(problem));
-        StringBuilder text = new StringBuilder();
         open.stream(problem, settings, draws, piece -> {
-            text.append(piece);
             System.out.print(piece);
             System.out.flush();
         });
         System.out.println();
-        if (text.isEmpty() && !isChat() && open.isMadeForChats()) {
-            ModelOptions.printHint(WarningKind.CHAT_MODEL_WITHOUT_CHAT.of(
-                    "the completion is empty; this is a chat model, so try --chat"));
-        }
     }
 
     private void print(List<Problem> problems, List<List<Completion>> completions) {
@@ -298,11 +303,11 @@ public final class GenerateCommand implements Callable<Integer> {
     }
 
     /**
-     * Returns the problems as conversations built from {@code --chat} and {@code --system}, so that rewards can read
-     * the messages. Without {@code --chat} or {@code --image}, they are unchanged.
+     * Returns the problems as conversations with {@code --system}, so that rewards can read the messages. Plain texts
+     * are unchanged.
      */
     private List<Problem> asConversations(List<Problem> problems) {
-        return isChat()
+        return isChat
                 ? problems.stream()
                         .map(problem -> new Problem(problem.id(), problem.prompt(), chat(problem), "", problem.extra()))
                         .toList()
@@ -348,10 +353,6 @@ public final class GenerateCommand implements Callable<Integer> {
 
     /** Returns the text to print before a completion: a plain prompt, or nothing for a chat. */
     private String shownBefore(Problem problem) {
-        return isChat() ? "" : problem.prompt();
-    }
-
-    private boolean isChat() {
-        return !chats.isEmpty() || images.areGiven();
+        return isChat ? "" : problem.prompt();
     }
 }

@@ -5,9 +5,8 @@ import java.util.Optional;
 import org.apache.hadoop.fs.Path;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
-import org.waggle.common.warning.Warning;
-import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.run.resolve.EnvironmentSpec;
 import org.waggle.executor.model.RunFolders;
 import picocli.CommandLine.Option;
@@ -21,33 +20,40 @@ public final class EnvironmentOption {
             names = "--environment",
             paramLabel = "SPEC",
             description = "Samples episodes. Inline YAML or a YAML file, with one environment or the keys environment"
-                    + " and episodes; or a run folder, whose environment's code is then run.")
+                    + " and episodes; or a run folder, whose environment's code is then run; or none for single turns.")
     private @Nullable String spec;
 
-    /** Returns whether {@code --environment} is set. */
-    public boolean isGiven() {
+    /** Returns whether {@code --environment} is set, even to {@code none}. */
+    public boolean isSet() {
         return spec != null;
     }
 
-    /**
-     * Returns the environment that {@code --environment} names. If the option is unset, returns empty, and prints a
-     * hint if the model's run used an environment.
-     */
-    public Optional<EnvironmentSpec> read(SparkOptions spark, String model) {
-        if (spec != null) {
-            return Optional.of(EnvironmentSpec.read(spark.resolutionContext(), "--environment", spec, List.of()));
-        }
-        RunFolders runs = new RunFolders(spark.storage());
-        run(runs, model)
-                .flatMap(run -> EnvironmentSpec.typeOfRun(runs, run).map(type -> hint(type, run)))
-                .ifPresent(ModelOptions::printHint);
-        return Optional.empty();
+    /** Returns whether {@code --environment} names an environment. */
+    public boolean isGiven() {
+        return spec != null && !spec.equals("none");
     }
 
-    private static Warning hint(String type, String run) {
-        return WarningKind.ENVIRONMENT_NOT_USED.of(
-                "this model was trained with the environment %s, but samples a single turn here; to run that environment's code, add --environment %s"
-                        .formatted(type, run));
+    /**
+     * Returns the environment that {@code --environment} names, if any.
+     *
+     * @throws RunException if the option is unset although the model's run used an environment
+     */
+    public Optional<EnvironmentSpec> read(SparkOptions spark, String model) {
+        if (spec == null) {
+            RunFolders runs = new RunFolders(spark.storage());
+            run(runs, model).ifPresent(run -> requireNone(runs, run));
+        }
+        return Optional.ofNullable(spec)
+                .filter(any -> isGiven())
+                .map(named -> EnvironmentSpec.read(spark.resolutionContext(), "--environment", named, List.of()));
+    }
+
+    private static void requireNone(RunFolders runs, String run) {
+        EnvironmentSpec.typeOfRun(runs, run).ifPresent(type -> {
+            throw RunException.input(
+                    "Missing value: --environment (the model was trained with the environment %s; add --environment %s to run its code, or --environment none for single turns)",
+                    type, run);
+        });
     }
 
     /**

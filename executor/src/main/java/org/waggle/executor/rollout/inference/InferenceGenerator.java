@@ -16,7 +16,6 @@ import org.waggle.common.warning.Warning;
 import org.waggle.executor.model.policy.OpenPolicy;
 import org.waggle.executor.model.policy.SlotPlanner;
 import org.waggle.executor.model.unread.GenerationSettings;
-import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.rollout.CollectedRollout;
 
 /**
@@ -41,11 +40,6 @@ public record InferenceGenerator(OpenPolicy policy) implements AutoCloseable {
     /** Returns a generator for the same model whose chat template uses the current date. */
     public InferenceGenerator today() {
         return new InferenceGenerator(policy.today());
-    }
-
-    /** Returns whether the model has a chat template. */
-    public boolean isMadeForChats() {
-        return ChatTemplate.of(policy.spec().files()).isPresent();
     }
 
     /** Returns the model's default generation settings. */
