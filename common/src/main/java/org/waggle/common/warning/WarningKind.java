@@ -90,7 +90,7 @@ public enum WarningKind {
     IGNORED_GENERATION_SETTINGS(
             "The model's `generation_config.json` has settings that Waggle does not apply here, so its completions can differ from those of transformers. Add `stop_strings` to `stop`. Only inference applies `repetition_penalty` and suppressed tokens; the others have no equivalent. See [generation settings](../guides/models.md#generation-settings)."),
     INCOMPLETE_CACHED_MODEL(
-            "The Hugging Face cache lacks, or may lack, small files of the model, such as its chat template or stop tokens, and the Hub cannot be reached. Run the command in the message with network access."),
+            "The Hugging Face cache may lack small files of the model, such as its chat template or stop tokens, and the Hub cannot be reached. Run the command in the message with network access."),
     CUSTOM_MODEL_CODE(
             "The model's `auto_map` names Python code, which Waggle never runs; it uses the standard architecture and tokenizer instead. If the code changes either, the outputs are wrong: compare `waggle logprobs` with transformers, and [add the architecture](../guides/models.md#adding-an-architecture) if they differ."),
     UNREAD_CHAT_TEMPLATE(
@@ -102,31 +102,15 @@ public enum WarningKind {
     UNKNOWN_LORA_TARGETS(
             "Some LoRA targets match no linear layer, or some `modules-to-save` no module, and are skipped. Check their spelling against the [model's modules](../guides/models.md#lora-targets)."),
     UNPAIRED_EXPERT_TARGETS(
-            "LoRA adapts only one of the experts' `gate_proj` and `up_proj`, which PEFT fuses, so PEFT cannot load the adapter. Target both or neither, or merge it with `waggle export`."),
-    STACKED_EXPERT_TARGETS(
-            "LoRA adapts routed experts that PEFT does not treat as modules, so PEFT loads the adapter without them. Merge it with `waggle export`, or [leave those experts out](../guides/models.md#lora-targets)."),
-    MERGE_ROUNDING(
-            "Merging an adapter in a 16-bit dtype rounded away much of what it learned. Save only the adapter, or save and load the model in float32."),
+            "LoRA adapts only one of the experts' `gate_proj` and `up_proj`, which PEFT fuses, so PEFT cannot load the adapter. Target both or neither, or allow this and merge the adapter with `waggle export`."),
     ADAPTER_BASE_OVERWRITTEN(
             "A merged model replaced the adapter's base model. Load that folder from now on: the adapter's folder would apply the adapter twice."),
     SCORING_CONTEXT_TOO_SHORT(
             "A prompt and its completion may not fit the context of a reward model or LLM judge, and the reward fails on those that do not. Lower `max-tokens`, or use a model with a longer context."),
     SHARED_REWARD_HEADS(
             "A query selects pairs by the disagreement among one reward model's heads, which is a poor measure of uncertainty. Score with an `ensemble` of separately trained models."),
-    SAFETY_CHECKER_SKIPPED(
-            "The diffusion model has a safety checker, which is neither run nor exported. Filter the images yourself if you need one."),
-    SCHEDULER_REPLACED(
-            "The diffusion model's scheduler is replaced by DDIM on the same noise schedule. Set DDIM in diffusers too, to get the same images there."),
-    DDPM_NEEDS_MANY_STEPS(
-            "The model's DDPM scheduler leaves noise in an image unless it takes hundreds of steps. Sample at temperature 0, which uses DDIM, or raise `max-tokens`."),
     DISTILLED_DIFFUSION_MODEL(
             "The model is distilled for few steps and little guidance, and a denoising loss undoes that. Sample with 2 to 8 steps, and avoid `sft`, `raft` and `rpo`."),
-    MULTI_VECTOR_EMBEDDING(
-            "A textual inversion has several vectors, and prompts are not expanded to them. Write all its tokens in the prompt."),
-    CHAT_MODEL_WITHOUT_CHAT(
-            "A chat model got a prompt without its template, and wrote nothing. Pass the prompt with `--chat`."),
-    ENVIRONMENT_NOT_USED(
-            "The model was trained in an environment, but this command samples a single turn. Pass `--environment` to run that environment's code."),
     REWARDS_NOT_SHOWN(
             "`waggle play` could not read the recipe's rewards, so it plays without them. Correct the error in the message to see them."),
     REPEATED_SEEDS(
@@ -135,8 +119,6 @@ public enum WarningKind {
             "Batch inference adds columns such as a context to the prompts, as training on this table would. Drop or rename a column to leave it out."),
     PROMPT_COLUMNS_OMITTED(
             "Batch inference leaves a column out of the prompts, because the model was trained without it. Join it to the prompt's column to include it."),
-    AMBIGUOUS_SCORED_COLUMN(
-            "`score` reads the column `answer`, although training would read another. Name the column with `reply=`."),
 
     // Rewards and training
     CONSTANT_REWARD(
@@ -323,9 +305,12 @@ public enum WarningKind {
             RENDERED_PROMPT_LACKS_PART,
             TABLE_READ_AS_FILES,
             TABLE_VERSION_GUESSED,
+            UNREAD_WEIGHTS,
+            INCOMPLETE_CACHED_MODEL,
             CUSTOM_MODEL_CODE,
             SPECIAL_TOKENS_NOT_SPLIT,
             UNKNOWN_LORA_TARGETS,
+            UNPAIRED_EXPERT_TARGETS,
             LEFT_PADDING_ATTENDED,
             TEMPLATE_TOKENS_NOT_ADDED,
             SAVING_WILL_FAIL);
