@@ -80,15 +80,14 @@ def played_by_trl(policy: Path, scripts: dict[str, list[str]], file: Path, rows:
     ]
 
 
-def played_by_waggle(waggle: SharedJvm, policy: Path, file: Path, rows: list[Row]) -> tuple[list[Row], str]:
-    """Returns the rollouts and what the run printed."""
+def played_by_waggle(waggle: SharedJvm, policy: Path, file: Path, rows: list[Row]) -> list[Row]:
     folder, code = file.parent, {"type": "trl", "file": str(file)}
     (folder / "rows.jsonl").write_text(to_jsonl(rows))
-    with intended("reward-messages"), intended("async-tool-order"), intended("observation-limit"):
+    with intended("async-tool-order"):
         keys = {
             "environment": code | {"factory": "factories", "async-calls": "last", "workers": 6},
-            "rewards": {"parsed": code | {"function": "parsed", "messages": "trl"}, "as_text": code | {"function": "as_text"}},
-            "episodes": {"max-observation-tokens": MAX_TOKENS, "max-prompt-tokens": MAX_TOKENS},
+            "rewards": {"parsed": code | {"function": "parsed"}, "as_text": code | {"function": "as_text", "messages": "text"}},
+            "episodes": {"max-prompt-tokens": MAX_TOKENS},
         }
     phase = {"type": "grpo", "steps": 1, "problems": len(rows), "allocator": {"group-size": 2}}
     keys |= {
@@ -100,7 +99,7 @@ def played_by_waggle(waggle: SharedJvm, policy: Path, file: Path, rows: list[Row
     (folder / "recipe.yaml").write_text(json.dumps(keys))
     status, out, err = waggle.execute(["train", str(folder / "recipe.yaml"), "--run", str(folder / "run"), *SPARK], b"")
     assert status == 0, out + err
-    return pq.read_table(folder / "run/rollouts").to_pylist(maps_as_pydicts="strict"), out + err
+    return pq.read_table(folder / "run/rollouts").to_pylist(maps_as_pydicts="strict")
 
 
 def evaluated(text: str) -> Any:
@@ -128,10 +127,9 @@ def compare(sample: Row, expected: Row, script: list[str], template: str) -> Non
         compared = ["completion_tokens", "trained"] if all(renders_as_text(result, template) for result in results) else []
     for key in compared:
         assert repr(sample[key]) == repr(expected[key]), their_messages
-    with intended("reward-messages"):
-        as_text = evaluated(sample["extra"]["as_text"])
-        assert all(isinstance(message["content"], str) for message in as_text)
-        assert as_text[-1] == {"role": "assistant", "content": script[-1]}
+    as_text = evaluated(sample["extra"]["as_text"])
+    assert all(isinstance(message["content"], str) for message in as_text)
+    assert as_text[-1] == {"role": "assistant", "content": script[-1]}
 
 
 @pytest.mark.parametrize(("part", "template"), list(enumerate(TEMPLATES)))
@@ -145,12 +143,10 @@ def test_episodes_equal_those_of_grpo_trainer(
     file = tmp_path / "generated.py"
     file.write_text(tools_cases.module_source(own), encoding="utf-8")
 
-    samples, printed = played_by_waggle(waggle, policy, file, rows)
+    samples = played_by_waggle(waggle, policy, file, rows)
     expected = played_by_trl(policy, scripts, file, rows)
 
     assert len(samples) == 2 * len(own)
     for sample in samples:
         word = evaluated(sample["extra"]["parsed"])[0][0]["content"]
         compare(sample, expected[list(scripts).index(word)], scripts[word], template)
-    assert "hint: a reward function receives the model's reasoning as part of content" in printed
-    assert "hint: a tool returns a list, which a reward function receives as text" in printed

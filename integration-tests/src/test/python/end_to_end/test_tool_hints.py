@@ -60,7 +60,6 @@ def test_check_prints_the_hints_of_the_first_step(waggle, tmp_path):
     for printed in (checked, trained):
         assert "the tool weather gave essentially the same result to 4 of its last 4 calls" in printed
         assert "the tool hotels failed on 8 of its last 8 calls" in printed
-        assert "33% of the observations are truncated" in printed
         assert "the tool history" not in printed
     assert "no result from: leave " in checked
 

@@ -229,6 +229,9 @@ class SqlInputsIT {
                 IntStream.range(0, 300)
                         .mapToObj("CREATE TABLE t%d(some_column TEXT);"::formatted)
                         .collect(Collectors.joining()));
-        assertThat(out(onSpark("check", recipe(SPIDER)))).contains("so its episodes will fail");
+        Waggle.Outcome tooLong = onSpark("check", recipe(SPIDER));
+        assertThat(tooLong.code()).isEqualTo(2);
+        assertThat(tooLong.err()).contains("opening-too-long", "so its episodes will fail");
+        out(onSpark("check", recipe(SPIDER), "--set=phases=sft", "--set=evaluators={}"));
     }
 }

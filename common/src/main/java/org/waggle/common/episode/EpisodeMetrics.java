@@ -12,8 +12,11 @@ import org.waggle.common.episode.Trajectory.End;
 
 /** Measures an episode of any environment. A step logs the mean of each metric over the values of all its episodes. */
 public final class EpisodeMetrics {
-    /** The share of observations that were cut to {@code episodes.max-observation-tokens}. */
+    /** The share of observations that were cut to their token limit. */
     public static final String TRUNCATED_OBSERVATIONS = "episodes/truncated_observations";
+
+    /** 1 in steps in which a tool changed a global variable of its worker process, and absent otherwise. */
+    public static final String MODULE_STATE = "differs_from_trl/module_state";
 
     /** Prefix of per-tool metric names. The tool's name and a suffix follow it. */
     public static final String TOOLS = "tools/";
@@ -99,7 +102,6 @@ public final class EpisodeMetrics {
         }
         metrics.addTools(tools, observations);
         metrics.values.putAll(RepeatedResults.hashes(episode, tools));
-        metrics.addDifferences(episode);
         return new LoggedMetrics(metrics.values);
     }
 
@@ -126,20 +128,6 @@ public final class EpisodeMetrics {
             if (!called.get(i).equals(INVALID)) {
                 add(TOOLS + called.get(i) + FAILURE_RATE, isError(observations.get(i)) ? 1 : 0);
             }
-        }
-    }
-
-    private void addDifferences(Trajectory episode) {
-        List<Trajectory.Turn> turns = episode.turns();
-        if (turns.stream()
-                .anyMatch(turn -> !turn.observations().isEmpty()
-                        && turn.action().calls().stream()
-                                .anyMatch(call -> !call.error().isEmpty()))) {
-            add(TrlDifference.MALFORMED_CALLS.metric(), 1);
-        }
-        if (episode.end() == End.MAX_TURNS
-                && !turns.get(turns.size() - 1).action().calls().isEmpty()) {
-            add(TrlDifference.MAX_TURNS.metric(), 1);
         }
     }
 

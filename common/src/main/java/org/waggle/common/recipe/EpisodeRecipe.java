@@ -13,7 +13,9 @@ public record EpisodeRecipe(
         @Default("0") @Doc("Maximum number of tokens sampled in one turn; 0 leaves only max-tokens.")
         int maxTurnTokens,
 
-        @Default("256") @Doc("Observations are cut to this many tokens and marked as truncated, >= 1.")
+        @Default("0")
+        @Doc("Observations are cut to this many tokens and marked as truncated. With 0, the policy sees them whole, and"
+                + " one that does not fit into max-tokens ends the episode.")
         int maxObservationTokens,
 
         @Default("2048")
@@ -25,17 +27,14 @@ public record EpisodeRecipe(
                 + " the final answer, as in TRL (end).")
         MalformedCalls malformedCalls)
         implements Serializable {
-    /**
-     * The default limits as YAML. They are spelled out because a stored recipe omits them, and reading it does not fill
-     * in missing keys.
-     */
+    /** The default limits as YAML. */
     static final String DEFAULT_KEYS =
-            "{max-turns: 10, max-turn-tokens: 0, max-observation-tokens: 256, max-prompt-tokens: 2048}";
+            "{max-turns: 10, max-turn-tokens: 0, max-observation-tokens: 0, max-prompt-tokens: 2048}";
 
     public EpisodeRecipe {
         Check.that(maxTurns >= 1, "max-turns", maxTurns, "must be >= 1");
         Check.that(maxTurnTokens >= 0, "max-turn-tokens", maxTurnTokens, "must be >= 0");
-        Check.that(maxObservationTokens >= 1, "max-observation-tokens", maxObservationTokens, "must be >= 1");
+        Check.that(maxObservationTokens >= 0, "max-observation-tokens", maxObservationTokens, "must be >= 0");
         Check.that(maxPromptTokens >= 1, "max-prompt-tokens", maxPromptTokens, "must be >= 1");
     }
 

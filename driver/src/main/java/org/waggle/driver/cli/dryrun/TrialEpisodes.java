@@ -68,7 +68,7 @@ public record TrialEpisodes(OptionalInt count, Storage storage, Log log) {
                 : obstacle(recipe, first.get().model());
         if (obstacle.isPresent()) {
             log.accept(
-                    "episodes: none played, because %s; --episodes %d looks for failing tools and truncated observations"
+                    "episodes: none played, because %s; --episodes %d looks for failing tools"
                             .formatted(obstacle.get(), SHORT_EPISODES));
             return;
         }

@@ -56,7 +56,7 @@ public final class CheckCommand implements Runnable {
     @Option(
             names = "--episodes",
             paramLabel = "N",
-            description = "Plays N episodes on this machine's CPU to find failing tools and truncated observations."
+            description = "Plays N episodes on this machine's CPU to find failing tools."
                     + " This runs the tools; 0 plays none. Default: a few short ones, unless the model is large or the"
                     + " environment is a server.")
     private @Nullable Integer episodes;

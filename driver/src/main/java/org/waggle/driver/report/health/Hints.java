@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.waggle.common.episode.TrlDifference;
 import org.waggle.common.recipe.Components;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
@@ -28,10 +27,10 @@ public final class Hints {
             new DroppedMeasurements(),
             new EqualRewards(),
             new AllCutOff(),
-            new TruncatedObservations(),
             new EntropyCollapse(0.001, 0.9, 0.9),
             new GradientExplosion(10, 5),
-            new SkippedRows());
+            new SkippedRows(),
+            new ToolKeepsState());
 
     private final Map<String, RecentMetrics> recents = new HashMap<>();
     private final Map<Symptom, Integer> lastSeen = new HashMap<>();
@@ -100,10 +99,10 @@ public final class Hints {
                 .toList();
     }
 
-    /** Returns the hints about tools and observations, given the metrics of episodes that were played outside a run. */
+    /** Returns the hints about tools, given the metrics of episodes that were played outside a run. */
     public static List<Warning> ofEpisodes(Map<String, Double> metrics) {
         RecentMetrics recent = new RecentMetrics(new MetricsLine(1, "", "", 0, metrics, List.of()));
-        return causes(Stream.concat(ofTools(recent), Stream.of(new TruncatedObservations())), recent)
+        return causes(ofTools(recent), recent)
                 .flatMap(hint -> hint.seenIn(recent).map(hint.kind()::of).stream())
                 .toList();
     }
@@ -123,8 +122,7 @@ public final class Hints {
     }
 
     private Stream<Hint> candidates(RecentMetrics recent) {
-        Stream<Hint> differences = Stream.of(TrlDifference.values()).map(DiffersFromTrl::new);
-        return Stream.of(ofTools(recent), ALL.stream(), ofRecipe.stream(), differences, RewardKeepsState.of(recent))
+        return Stream.of(ofTools(recent), ALL.stream(), ofRecipe.stream(), RewardKeepsState.of(recent))
                 .flatMap(hints -> hints);
     }
 

@@ -141,7 +141,8 @@ public record EnvironmentCheck(Recipe recipe, Guarded<Environment> environment, 
         Chat longestOpening =
                 longest.equals(problem) ? opening : Openings.of(environment, longest, seed.at("check"), 0);
         int tokens = new EpisodeFormat(TokenizerCache.prompts(model), longestOpening).prompt().length;
-        if (tokens > room()) {
+        // SFT alone plays no episode of the policy.
+        if (recipe.longestCompletion() > 0 && tokens > room()) {
             hints.add(WarningKind.OPENING_TOO_LONG.of(
                     "the opening of problem %s has %,d tokens, so its episodes will fail (must be at most %,d: episodes.max-prompt-tokens, or the context length minus %s)"
                             .formatted(longest.id(), tokens, room(), Term.KEY.of("max-tokens"))));

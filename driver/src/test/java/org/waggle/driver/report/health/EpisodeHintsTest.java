@@ -22,7 +22,6 @@ import org.waggle.common.episode.EpisodeMetrics;
 import org.waggle.common.episode.Trajectory;
 import org.waggle.common.episode.Trajectory.End;
 import org.waggle.common.episode.Trajectory.Turn;
-import org.waggle.common.episode.TrlDifference;
 import org.waggle.common.warning.Warning;
 import org.waggle.driver.observe.metrics.MetricsLine;
 
@@ -99,17 +98,9 @@ class EpisodeHintsTest {
     }
 
     @Test
-    void theShareOfTruncatedObservationsIsGiven() {
-        assertThat(next(episode(TOOLS, End.TERMINATED, SUM, SUM, SUM, SUM), 1))
-                .singleElement()
-                .asString()
-                .startsWith("25% of the observations are truncated");
-    }
-
-    @Test
-    void whatTrlHandlesOtherwiseIsReportedWhenItOccurs() {
-        assertThat(next(episode(TOOLS, End.MAX_TURNS, Observation.error("", "no JSON"), SUM), 0))
-                .containsExactly(TrlDifference.MALFORMED_CALLS.hint(), TrlDifference.MAX_TURNS.hint());
+    void limitsAndAMalformedCallAreNoFaults() {
+        assertThat(next(episode(TOOLS, End.MAX_TURNS, Observation.error("", "no JSON"), SUM), 1))
+                .isEmpty();
     }
 
     @ParameterizedTest

@@ -98,7 +98,9 @@ final class PolicyAgent implements Agent, AutoCloseable {
 
     @Override
     public Observation truncated(Observation observation) {
-        return format().truncated(observation, limits.maxObservationTokens());
+        // An observation above max-tokens ends the episode unseen, so that cut only bounds the transcript.
+        int limit = limits.maxObservationTokens() > 0 ? limits.maxObservationTokens() : settings.maxTokens();
+        return format().truncated(observation, limit);
     }
 
     private EpisodeFormat format() {

@@ -51,7 +51,7 @@ record BoundEnvironment(
     @Override
     public Episode open(Problem problem, Seed group, int sample) {
         boolean keepsLists = Components.find(rewards, TrlCall.class).stream()
-                .anyMatch(call -> call.reward().messages() == TrlReward.Messages.TRL);
+                .anyMatch(call -> call.reward().messages() != TrlReward.Messages.TEXT);
         return PythonEpisode.open(pool(), problem, group, sample, !liveRewards().isEmpty(), new ToolNotes(keepsLists));
     }
 

@@ -215,7 +215,7 @@ final class PythonEpisode implements Episode, InstanceRelay.Owner {
     /** Hashes a response without its changes to module state, such as caches, which depend on earlier calls. */
     private static int hash(JsonNode response) {
         ObjectNode copy = response.deepCopy();
-        return copy.without(ToolNotes.DIFFERENCES).toString().hashCode();
+        return copy.without(ToolNotes.CHANGES_GLOBALS).toString().hashCode();
     }
 
     Seed groupSeed() {

@@ -257,6 +257,19 @@ class EpisodesTest {
     }
 
     @Test
+    void withoutALimitAnObservationIsSeenWholeOrEndsTheEpisode() {
+        limits = new EpisodeRecipe(10, 0, 0, 2048, MalformedCalls.OBSERVE);
+        String result = "x ".repeat(20);
+        assertThat(TOKENIZER.decode(play(tool(() -> result), CALL + END, END).tokens()))
+                .contains(result);
+
+        Trajectory ended = trajectory(play(tool(() -> "x ".repeat(100_000)), CALL + END, END));
+        assertThat(ended.end()).isEqualTo(End.MAX_TOKENS);
+        assertThat(ended.turns()).hasSize(1);
+        assertThat(ended.turns().get(0).observations().get(0).content()).hasSizeLessThan(4 * maxTokens);
+    }
+
+    @Test
     void eachRewardLandsOnTheLastTokenOfItsTurnAndObservationsDoNotDiscount() {
         Group group = sample(1, sample -> new Game(QUESTION), encoded("aa" + END, END, "stop" + END));
         Completion episode = group.completions().get(0);

@@ -38,7 +38,7 @@ public record ScriptScores(TrlCall call, Map<GroupId, Result> results) implement
                     FailureKind.LOST,
                     "Lost state: the completions that the script scored were lost with their executor (resume the run)");
         }
-        return call.scores(group, WorkerMessages.checked(call.reward().toString(), result.response()));
+        return call.scores(WorkerMessages.checked(call.reward().toString(), result.response()));
     }
 
     @Override

@@ -4,9 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.EnumSet;
 import java.util.Optional;
-import java.util.Set;
 import org.waggle.common.data.Action;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
@@ -14,7 +12,6 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.Reasoning;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.episode.Trajectory;
-import org.waggle.common.episode.TrlDifference;
 import org.waggle.common.storage.Json;
 import org.waggle.executor.call.python.ToolNotes;
 import org.waggle.executor.call.python.WorkerMessages;
@@ -28,7 +25,6 @@ public final class TrlArguments {
     private final ObjectNode arguments = JSON.objectNode();
     private final ArrayNode completions = arguments.putArray("completions");
     private final ArrayNode lists = JSON.arrayNode();
-    private final Set<TrlDifference> differences = EnumSet.noneOf(TrlDifference.class);
 
     /** Builds {@code prompts}, {@code completions} and {@code completion_ids}. An episode has all its messages. */
     TrlArguments(Group group, TrlReward.Messages form) {
@@ -55,30 +51,27 @@ public final class TrlArguments {
         request.set("lists", lists);
     }
 
-    /** Returns the ways in which these arguments differ from the arguments that TRL would pass. */
-    Set<TrlDifference> differences() {
-        return differences;
-    }
-
     private ArrayNode reply(Completion completion) {
         ObjectNode message = Chats.message(new Action(completion.text()));
-        splitReasoning(message, completion);
+        if (form == TrlReward.Messages.TRL) {
+            splitReasoning(message, completion);
+        }
         return JSON.arrayNode().add(message);
     }
 
     private ArrayNode messages(Trajectory episode, Completion completion) {
         ArrayNode messages = episode.messages();
+        boolean hasTools = !episode.opening().path(Chats.TOOLS).isEmpty();
+        if (form == TrlReward.Messages.TEXT || (form == TrlReward.Messages.AUTO && !hasTools)) {
+            return messages;
+        }
         JsonNode results =
                 WorkerMessages.json(ToolNotes.LISTS, completion.extra().getOrDefault(ToolNotes.LISTS, "[]"));
         // Turns that an expert took before the policy are not in the transcript.
         int skipped = results.size() - episode.turns().size();
         int index = 0;
         for (int turn = 0; turn < episode.turns().size(); turn++) {
-            // Without tools, TRL parses nothing.
-            if (splitReasoning((ObjectNode) messages.get(index++), completion)
-                    && episode.opening().has(Chats.TOOLS)) {
-                differences.add(TrlDifference.REASONING);
-            }
+            splitReasoning((ObjectNode) messages.get(index++), completion);
             int observations = episode.turns().get(turn).observations().size();
             for (int i = 0; i < observations && index < messages.size(); i++) {
                 passList(index++, results.path(skipped + turn).path(i));
@@ -87,28 +80,19 @@ public final class TrlArguments {
         return messages;
     }
 
-    /**
-     * In TRL's message form, moves a message's reasoning to {@code reasoning_content}. Returns true if reasoning
-     * remains in the content, which happens only in the text form.
-     */
-    private boolean splitReasoning(ObjectNode message, Completion completion) {
+    /** Moves a message's reasoning to {@code reasoning_content}. */
+    private static void splitReasoning(ObjectNode message, Completion completion) {
         String text = message.path(Chats.CONTENT).asText();
         Reasoning parts = Reasoning.split(completion.extra().getOrDefault(Completion.OPENED, ""), text);
-        if (form == TrlReward.Messages.TEXT) {
-            return !parts.reasoning().isEmpty();
-        }
         if (!parts.reasoning().isEmpty()) {
             message.put("reasoning_content", parts.reasoning());
         }
         message.put(Chats.CONTENT, parts.content());
-        return false;
     }
 
     private void passList(int message, JsonNode list) {
-        if (form == TrlReward.Messages.TRL && !list.asText("").isEmpty()) {
+        if (!list.asText("").isEmpty()) {
             lists.addArray().add(completions.size()).add(message).add(list);
-        } else if (list.isTextual()) {
-            differences.add(TrlDifference.LIST_RESULTS);
         }
     }
 

@@ -16,7 +16,6 @@ import org.waggle.common.data.Group;
 import org.waggle.common.data.Remark;
 import org.waggle.common.data.Scores;
 import org.waggle.common.data.Seed;
-import org.waggle.common.episode.TrlDifference;
 import org.waggle.common.spi.StepContext;
 import org.waggle.common.storage.Json;
 import org.waggle.executor.call.python.InstanceRelay;
@@ -80,8 +79,8 @@ public record TrlCall(FunctionReward reward, WorkerProgram program, TrainerState
     }
 
     /** Returns the scores in the response to {@link #request(Group, StepContext)}. */
-    Scores scores(Group group, JsonNode response) {
-        return scores(results(new TrlArguments(group, reward.messages()), response));
+    Scores scores(JsonNode response) {
+        return scores(results(response));
     }
 
     private static Scores scores(List<JsonNode> results) {
@@ -141,18 +140,11 @@ public record TrlCall(FunctionReward reward, WorkerProgram program, TrainerState
      * attached to the first completion's result.
      */
     private List<JsonNode> results(Group group, ObjectNode request) {
-        TrlArguments arguments = new TrlArguments(group, reward.messages());
-        arguments.addTo(request);
-        return results(
-                arguments, isTrl() && isAsync() ? sendConcurrently("trl-async", request) : send(convention(), request));
+        new TrlArguments(group, reward.messages()).addTo(request);
+        return results(isTrl() && isAsync() ? sendConcurrently("trl-async", request) : send(convention(), request));
     }
 
-    private List<JsonNode> results(TrlArguments arguments, JsonNode response) {
-        for (TrlDifference difference : isTrl() ? arguments.differences() : Set.<TrlDifference>of()) {
-            ((ObjectNode) response.path("metrics"))
-                    .putArray(difference.metric())
-                    .add(1.0);
-        }
+    private static List<JsonNode> results(JsonNode response) {
         return IntStream.range(0, response.path("scores").size())
                 .mapToObj(index -> result(response, index))
                 .toList();

@@ -23,9 +23,9 @@ public record TrlReward(
         @Default("600") @Doc("Time limit of one call in seconds, including imports.")
         int timeoutSeconds,
 
-        @Default("text")
+        @Default("auto")
         @Doc("text: each message's content is its whole text. trl: reasoning is in reasoning_content, and a tool's list"
-                + " stays a list.")
+                + " stays a list. auto: as in TRL, trl in an episode with tools and otherwise text.")
         Messages messages,
 
         @Default("executors")
@@ -38,7 +38,9 @@ public record TrlReward(
         /** Each message's content is the unparsed text that the policy generated or received. */
         TEXT,
         /** Messages are parsed as {@code GRPOTrainer} parses them when it has tools. */
-        TRL
+        TRL,
+        /** {@link #TRL} in an episode with tools, and otherwise {@link #TEXT}. */
+        AUTO
     }
 
     /** The process in which the function runs. */

@@ -42,11 +42,8 @@ class Trl:
             return outcome([], truncated=True)
         as_trl, before = self.settings["async_calls"] == "LAST", self.tools.shared_state(calls)
         observations = self.tools.run_as_trl(calls) if as_trl else self.tools.run_in_order(calls)
-        differences = {
-            "CALL_ORDER": not as_trl and self.tools.in_trl_order(calls) != calls,
-            "MODULE_STATE": not request["is_only_worker"] and self.tools.shared_state(calls) != before,
-        }
-        return {**outcome(observations), "differences": [name for name, occurs in differences.items() if occurs]}
+        changes_globals = not request["is_only_worker"] and self.tools.shared_state(calls) != before
+        return {**outcome(observations), "changes_globals": changes_globals}
 
     def finish(self) -> dict[str, Any]:
         reward = self.invoke(self.instance.get_reward) if self.has_reward else None

@@ -33,9 +33,6 @@ class Tools:
             raise UsageError(f"its tools must have different names: {', '.join(function.__name__ for function in functions)}")
         self.coroutines = {name for name, function in self.functions.items() if inspect.iscoroutinefunction(function)}
 
-    def in_trl_order(self, calls: list[dict[str, Any]]) -> list[dict[str, Any]]:
-        return sorted(calls, key=lambda call: call["name"] in self.coroutines)
-
     def shared_state(self, calls: list[dict[str, Any]]) -> list[Any]:
         """Returns a value that changes when the called tools change their global variables in a common way."""
         functions = [self.functions[call["name"]] for call in calls if call["name"] in self.functions]
