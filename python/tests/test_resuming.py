@@ -134,9 +134,10 @@ def test_a_trl_script_hears_exactly_what_changed(spark, tmp_path, monkeypatch, c
     assert "(it uses WEIGHT, which changed). It runs in the script, so resuming continues with the new code" in code
     assert [f"{one.name}: {one}" for one in again.warnings if one.name.startswith("changed")] == [data, code]
 
-    (rewards, model), _ = resumed(PROMPTS, [lambda completions, **others: []], shutil.copytree(BASE, tmp_path / "other"))
-    assert "reward_funcs was ['length'] when" in rewards
-    assert model.startswith(f"changed-model-ignored: model is {tmp_path / 'other'}, but")
+    with pytest.raises(waggle.Error, match=r"Cannot resume .* with the model .*other: it started from"):
+        resumed(table, length, shutil.copytree(BASE, tmp_path / "other"))
+    with pytest.raises(waggle.Error, match=r"(?s)changed-code-ignored.*reward_funcs was \['length'\] when"):
+        resumed(PROMPTS, [length, lambda completions, **others: []])
     assert "hint: cannot tell whether train_dataset changed" in capsys.readouterr().out
 
     # As an earlier release wrote it.
@@ -170,5 +171,21 @@ def test_an_estimator_says_what_resuming_would_ignore(spark, tmp_path, monkeypat
     assert "hint: the rewards were [length] when" in printed
     with pytest.warns(UserWarning, match="length has changed"):
         with pytest.raises(waggle.Error, match=r'allow_warnings="[a-z,-]*changed-code-ignored'):
-            waggle.resume(tmp_path / "run", strict=True)
-        assert "changed-code-ignored" in [one.name for one in waggle.resume(tmp_path / "run").warnings]
+            waggle.resume(tmp_path / "run")
+        kept = waggle.resume(tmp_path / "run", allow_warnings="changed-code-ignored")
+    assert "changed-code-ignored" in [one.name for one in kept.warnings]
+
+
+def test_a_trl_script_resumes_with_its_current_code_on_the_executors_too(spark, tmp_path, monkeypatch):
+    def trainer(steps):
+        sizes = {"max_steps": steps, "per_device_train_batch_size": 2, "num_generations": 2, "max_completion_length": 2}
+        return GRPOTrainer(BASE, weight, GRPOConfig(tmp_path, bf16=False, reward_process="executors", **sizes), PROMPTS)
+
+    def weight(completions, **others):
+        return [WEIGHT] * len(completions)
+
+    trainer(1).train()
+    monkeypatch.setitem(globals(), "WEIGHT", 2.0)
+    (again := trainer(2)).train(resume_from_checkpoint=True)
+
+    assert [row["reward/weight"] for row in again.spark_model.metrics.orderBy("step").collect()] == [1, 2]

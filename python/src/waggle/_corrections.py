@@ -57,7 +57,6 @@ class Corrections:
         self.overrides: list[str] = []
         self.in_script: dict[str, Function] = {}
         self.adopted: set[str] = set()
-        self._has_failed: bool = found["hasFailed"]
         self._spark, self._scratch = spark, Path(scratch)
         # The JVM also corrects the copies that nodes and phases have.
         distinct: dict[tuple[str, ...], Any] = {}
@@ -92,15 +91,7 @@ class Corrections:
         self._look_up([use for use in self._uses if use.file not in replaced])
 
     def follow(self, rewards: Sequence[Any], environment: Environment, *, calls_script: bool) -> None:
-        """Takes the arguments of a waggle.trl trainer. Only after a failure does its code replace that on the executors."""
-        if not self._has_failed:
-            current = _rewards.functions(rewards) if calls_script else {}
-            for use in self._rewards:
-                if use.is_in_script and use.channel in current:
-                    self.adopted.add(member_name(current[use.channel]))
-                    self._update(use, current[use.channel], in_script=True)
-            self.in_script = current
-            return
+        """Takes the arguments of a waggle.trl trainer. As in TRL, the run continues with the script's current code."""
         functions = {use: one for use, one in self._matched(_rewards.functions(rewards)).items() if use.stored}
         if self._environment and self._environment.stored and self._is_whole(environment, functions):
             members = [*environment.members, *(functions[use] for use in self._bundled)]

@@ -60,7 +60,8 @@ def resume(
 ) -> Model:
     """Resumes a run from its latest checkpoint, with the settings, data and code that it stored.
 
-    It warns if the run's data files have changed, or if the script now defines one of the run's functions differently.
+    It warns if the run's data files have changed. If code that the executors run has changed, it stops until you pass the new
+    code, or keep the stored code with allow_warnings="changed-code-ignored".
     Corrected code is checked as for a new run, and then replaces the stored code, also for later resumes.
 
     Args:

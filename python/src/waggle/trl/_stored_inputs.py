@@ -1,6 +1,6 @@
-"""Tells a resuming script which of its datasets, functions and model the run ignores in favor of the stored ones.
+"""Tells a resuming script which of its datasets and functions the run ignores in favor of the stored ones.
 
-None of this is an error, so that a script with an unseeded split can still resume.
+Other data are no error, so that a script with an unseeded split can still resume.
 """
 
 from __future__ import annotations
@@ -20,6 +20,7 @@ from waggle._images import with_encoded_images
 from waggle._rewards import functions as functions_of
 from waggle._tables import any_session, data_frame, is_distributed, local_rows
 from waggle._warnings import RunWarning, hint, warn
+from waggle.errors import Error
 from waggle.trl._folder import Folder
 from waggle.trl._plan import Plan
 from waggle.trl._policy import name_of
@@ -54,7 +55,11 @@ def warn_of_changes(run: Folder, stored: Mapping[str, Any], plan: Plan, model: s
         stored: What `record` returned, and the run's model.
         model: The Hub id or folder of the script's model; empty if it need not be compared.
         adopted: The names of the functions whose current code the run takes.
+
+    Raises:
+        Error: If the model is another one.
     """
+    _require_model(run, stored["model"], model)
     now = _inputs(plan)
     stored, unknown = _migration.trl_inputs(stored, now)
     for name in dict.fromkeys([*now["data"], *stored["data"]]):
@@ -68,7 +73,6 @@ def warn_of_changes(run: Folder, stored: Mapping[str, Any], plan: Plan, model: s
         _warn_of_data(f"data_collator gives other tokens or labels than when {run} started")
     if not any(name in unknown for name in _CODE):
         _warn_of_code(run, stored["code"], now["code"], plan, adopted)
-    _warn_of_model(run, stored["model"], model)
     if unknown:
         hint(
             RunWarning(
@@ -105,16 +109,13 @@ def _warn_of_code(
         warn(RunWarning("setting-without-effect", f"{message} (to move them, {_REMEDY})"))
 
 
-def _warn_of_model(run: Folder, source: Mapping[str, Any], model: str) -> None:
+def _require_model(run: Folder, source: Mapping[str, Any], model: str) -> None:
     """Compares the last parts of the names, since a model's folder may have moved."""
     known = {_short(source[key]) for key in ("name", "path", "original") if source[key]}
     if model and _short(model) not in known:
-        warn(
-            RunWarning(
-                "changed-model-ignored",
-                f"model is {model}, but {run} started from {source['name'] or source['path']}. Resuming continues with the"
-                " run's own weights (to train the other model, remove resume_from_checkpoint)",
-            )
+        raise Error(
+            f"Cannot resume {run} with the model {model}: it started from {source['name'] or source['path']} (pass that model"
+            " or one of the run's checkpoints; to train the other model, remove resume_from_checkpoint)"
         )
 
 

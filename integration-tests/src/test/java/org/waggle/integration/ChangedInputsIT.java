@@ -56,6 +56,13 @@ class ChangedInputsIT {
                         stored -> assertThat(stored).contains("own.py or a module", "the run uses its stored copy"));
         assertThat(folder.resolve("run/warnings.jsonl")).content().contains("changed-data-ignored");
 
+        Waggle.Outcome undecided = resume("--reward=" + folder.resolve("own.py"));
+        assertThat(undecided.code()).isEqualTo(2);
+        assertThat(undecided.err())
+                .contains("plain.py or a module", "--allow-warnings changed-code-ignored")
+                .doesNotContain("own.py");
+        assertThat(resume("--allow-warnings=changed-code-ignored").code()).isZero();
+
         Files.writeString(folder.resolve("data/b.jsonl"), "{broken");
         assertThat(changes().findFirst().orElseThrow()).contains("may have changed, and cannot be read now", "b.jsonl");
     }
@@ -66,11 +73,15 @@ class ChangedInputsIT {
                 .toList();
     }
 
+    private Waggle.Outcome resume(String option) {
+        return Waggle.spark("local[1]", "train", "--resume=" + folder.resolve("run"), option);
+    }
+
     private Stream<String> changes() {
         String recipe = folder.resolve("recipe.yaml").toString();
         String run = folder.resolve("run").toString();
         Waggle.Outcome outcome = Waggle.spark("local[1]", "train", recipe, "--resume", "auto", "--run", run);
         assertThat(outcome.code()).as(outcome.err()).isZero();
-        return outcome.out().lines().filter(line -> line.startsWith("hint: ") && line.contains("changed"));
+        return outcome.out().lines().filter(line -> line.matches("(hint|note): .*changed.*"));
     }
 }

@@ -127,6 +127,13 @@ class JobsIT {
 
         assertThat(resumed.out()).as(resumed.err()).startsWith("resuming after step 3");
         assertThat(contents(run)).isEqualTo(contents(whole));
+
+        Files.writeString(folder.resolve("mine.py"), CODE);
+        String root = run.root().toString();
+        assertThat(Waggle.spark(SharedSpark.MASTER, "train", "--resume", root).err())
+                .contains("mine.py or a module that it imports has changed", "--resume auto");
+        Outcome restarted = Waggle.spark(SharedSpark.MASTER, "train", recipe, "--run", root, "--resume=auto");
+        assertThat(restarted.code()).as(restarted.err()).isZero();
     }
 
     private static List<Object> contents(RunFiles run) throws IOException {

@@ -15,7 +15,9 @@ import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.recipe.yaml.RecipeWriter;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.observe.progress.RunConsole;
+import org.waggle.driver.observe.progress.StrictWarnings;
 import org.waggle.driver.run.input.CodeOverrides;
 import org.waggle.driver.run.input.CodeUse;
 import org.waggle.driver.run.input.RunData;
@@ -70,6 +72,24 @@ public final class Resumption {
     /** Returns the recipe with all overrides. */
     public Recipe recipe() {
         return resumed;
+    }
+
+    /**
+     * Checks a resume that a user has asked for, who may expect it to use edited code. A restart keeps the stored code.
+     *
+     * @param console has the warnings of a script that has compared its own functions
+     * @throws RunException if code has changed, and the overrides neither correct it nor allow that
+     */
+    public void requireChosenCode(RunConsole console) {
+        WarningKind kind = WarningKind.CHANGED_CODE_IGNORED;
+        new StoredCode(storage, folder)
+                .edits(corrected, corrections.files())
+                .forEach(edit -> console.record(kind.of(edit), 0));
+        StrictWarnings.require(
+                resumed.warnings(),
+                console.warnings().stream()
+                        .filter(warning -> warning.name().equals(kind.id()))
+                        .toList());
     }
 
     /**

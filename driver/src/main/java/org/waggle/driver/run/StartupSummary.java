@@ -49,7 +49,7 @@ record StartupSummary(JavaSparkContext spark, Recipe recipe, RunFolder folder, S
         showExamples(session, finished);
         warn(WarningKind.TOO_FEW_TASK_SLOTS, ServerLimits.slotsHint(session.context()));
         RecipeWarnings.report(session.context().recipe(), session.models(), console);
-        new StoredCode(storage, folder).hints(recipe).forEach(edit -> warn(WarningKind.CHANGED_CODE_IGNORED, edit));
+        new StoredCode(storage, folder).edits(recipe, Set.of()).forEach(console::note);
         if (finished == 0) {
             new JudgePlan(recipe, storage).hints().forEach(console::warn);
         }

@@ -5,14 +5,12 @@ import java.util.List;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.observe.status.LatestAttempt;
-import org.waggle.driver.observe.status.RunState;
 import org.waggle.driver.run.Resumption;
 import org.waggle.driver.run.input.CodeUse;
 import org.waggle.driver.run.input.StoredCode;
 
 /** What a script must know of a run to resume it with corrected functions. */
-public record ResumableRun(String folder, List<Code> code, boolean hasFailed) {
+public record ResumableRun(String folder, List<Code> code) {
 
     /**
      * A {@link CodeUse}.
@@ -34,11 +32,6 @@ public record ResumableRun(String folder, List<Code> code, boolean hasFailed) {
             String archive = storage.exists(copy) ? copy.toString() : "";
             code.add(new Code(use.key(), use.channel(), use.file(), use.functions(), archive));
         }
-        return new ResumableRun(
-                run,
-                code,
-                LatestAttempt.read(storage, folder)
-                        .filter(latest -> latest.state() == RunState.FAILED)
-                        .isPresent());
+        return new ResumableRun(run, code);
     }
 }

@@ -3,6 +3,7 @@ package org.waggle.driver.cli.training;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.spark.api.java.JavaSparkContext;
@@ -21,6 +22,7 @@ import org.waggle.driver.observe.metrics.MetricsLine;
 import org.waggle.driver.report.compare.Arm;
 import org.waggle.driver.report.compare.ArmRunner;
 import org.waggle.driver.run.arms.ArmRuns;
+import org.waggle.driver.run.input.StoredCode;
 import org.waggle.driver.run.job.JobRun;
 import org.waggle.driver.run.resolve.LazySpark;
 import org.waggle.driver.train.context.StopSignal;
@@ -50,13 +52,24 @@ final class JobLauncher implements Launcher<JobRecipe> {
             throw RunException.input(
                     "Invalid command: --resume uses the run's stored recipe (omit --set and settings)");
         }
+        JobRecipe recipe = stored(folder);
+        List<String> edits = new StoredCode(storage, folder).edits(recipe, Set.of());
+        if (!edits.isEmpty()) {
+            throw RunException.input(
+                    "Cannot resume %s: %s; to keep the stored code, pass its recipe with --resume auto",
+                    Storage.shown(folder.root()), String.join("; ", edits));
+        }
+        return recipe;
+    }
+
+    private JobRecipe stored(RunFolder folder) {
         RecipeText text = RecipeText.of(folder, storage);
         return recipes.stored(text.name(), text.text());
     }
 
     @Override
     public Optional<String> difference(JobRecipe recipe, RunFolder folder) {
-        Map<String, Object> stored = Records.values(stored(folder, List.of()));
+        Map<String, Object> stored = Records.values(stored(folder));
         return Records.values(recipe).entrySet().stream()
                 .filter(key -> !key.getValue().equals(stored.get(key.getKey())))
                 .map(Map.Entry::getKey)

@@ -47,7 +47,10 @@ public sealed interface Launcher<R> permits TrainingLauncher, JobLauncher {
     /** Parses a recipe with the command's overrides, without opening its models, data or code. */
     Request<R> request(RecipeText text, PartOptions parts);
 
-    /** Reads a run's stored recipe with {@code PATH=VALUE} changes, and rejects those that a resume cannot apply. */
+    /**
+     * Reads a run's stored recipe with {@code PATH=VALUE} changes for {@code --resume RUN}. Rejects changes that a
+     * resume cannot apply, and edited code that it would ignore.
+     */
     R stored(RunFolder folder, List<String> changes);
 
     /**

@@ -57,7 +57,9 @@ final class TrainingLauncher implements Launcher<Recipe> {
 
     @Override
     public Recipe stored(RunFolder folder, List<String> changes) {
-        return new Resumption(storage, folder, changes).recipe();
+        Resumption resumption = new Resumption(storage, folder, changes);
+        resumption.requireChosenCode(console);
+        return resumption.recipe();
     }
 
     @Override

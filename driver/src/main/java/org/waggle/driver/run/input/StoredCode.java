@@ -83,9 +83,10 @@ public record StoredCode(Storage storage, RunFolder folder) {
         return storage.exists(path) ? PythonCode.checked(storage.read(path), Storage.shown(path)) : current(file);
     }
 
-    /** Returns a warning for each source file that was edited after it was stored. */
-    public List<String> hints(Record recipe) {
+    /** Returns a sentence for each source file that was edited after it was stored, apart from the corrected ones. */
+    public List<String> edits(Record recipe, Set<String> corrected) {
         return files(recipe)
+                .filter(file -> !corrected.contains(file))
                 .filter(file -> file.endsWith(".py") && new File(original(file)).canRead())
                 .filter(file -> !read(file).hasSameCode(current(file)))
                 .map(file ->

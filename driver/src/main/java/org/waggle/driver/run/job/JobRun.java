@@ -4,6 +4,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.hadoop.fs.Path;
@@ -101,7 +102,7 @@ public final class JobRun {
         StoredCode stored = new StoredCode(storage, folder);
         stored.store(recipe);
         console.open(storage, folder);
-        stored.hints(recipe).forEach(edit -> console.warn(WarningKind.CHANGED_CODE_IGNORED.of(edit)));
+        stored.edits(recipe, Set.of()).forEach(console::note);
         JobCheckpoints checkpoints = new JobCheckpoints(storage, folder, recipe, lease);
         int finished = checkpoints
                 .store()

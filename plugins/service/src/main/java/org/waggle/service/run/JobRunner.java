@@ -17,6 +17,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.cli.option.RecipeText;
 import org.waggle.driver.observe.metrics.NumberText;
 import org.waggle.driver.observe.status.RunState;
+import org.waggle.driver.run.Resumption;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.table.TableEvaluation;
@@ -99,6 +100,7 @@ final class JobRunner {
     /** A recorded run goes on after it has given way to another, or met a full disk. */
     private String work() {
         boolean hasPrepared = !isNew;
+        boolean mustChooseCode = order.kind() == Order.Kind.RESUME;
         while (true) {
             try (TableViews views = new TableViews(spark)) {
                 if (order.kind() == Order.Kind.EVALUATE) {
@@ -109,6 +111,11 @@ final class JobRunner {
                     disk.await();
                 }
                 keepClientFiles();
+                if (mustChooseCode) {
+                    new Resumption(storage, RunFolder.open(storage, job.folder()), order.overrides())
+                            .requireChosenCode(job.console());
+                    mustChooseCode = false;
+                }
                 order.views().forEach(views::add);
                 Supplier<String> training = hasPrepared ? this::resume : prepare(views);
                 hasPrepared = true;
