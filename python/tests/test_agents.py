@@ -18,6 +18,7 @@ from pyspark import SparkFiles
 from waggle._environments import Environment
 from waggle._overrides import overrides
 from waggle._reward_process import Placement
+from waggle.trl import GRPOConfig, GRPOTrainer
 
 MODELS = run_path(str(Path(__file__).parents[2] / "integration-tests/src/test/python/support/tool_models.py"))
 SMALL = {
@@ -131,21 +132,47 @@ def as_text(completions, **kwargs):
     return [(messages[1]["content"] == [("MDM2", 5)]) + 10 * ("5" not in messages[-1]["content"]) for messages in completions]
 
 
-def test_a_key_gives_a_reward_lists_and_reasoning_as_in_trl_and_a_hint_names_it(spark, tmp_path):
+def test_a_reward_gets_lists_and_reasoning_as_in_trl_unless_it_asks_for_text(spark, tmp_path):
     def as_trl(**kwargs):
         return as_text(**kwargs)
 
     call = json.dumps({"name": "partners", "arguments": {"gene": "TP53"}})
     turns = [f"<tool_call>\n{call}\n</tool_call>", "<think>\nIs it 4, 5 or 6?\n</think>\n\nI cannot say."]
     scripted = MODELS["save_scripted_model"](tmp_path / "model", {"TP53?": turns})
-    settings = {"task.held-out": 0, "engine.precision": "float32", "evaluators": {}, "rewards.as_trl.messages": "trl"}
+    settings = {"task.held-out": 0, "engine.precision": "float32", "evaluators": {}, "rewards.as_text.messages": "text"}
     trainer = waggle.Grpo(scripted, [as_text, as_trl], settings, tools=[partners], steps=1, problems=1, num_generations=2)
 
     model = trainer.fit([{"prompt": [{"role": "user", "content": "What binds TP53?"}]}], tmp_path / "run")
 
     assert model.rollouts.first().rewards == {"as_text": 0, "as_trl": 11}
-    hints = json.loads((tmp_path / "run/metrics.jsonl").read_text().splitlines()[-1])["hints"]
-    assert sum(hint.endswith("set rewards.NAME.messages: trl") for hint in hints) == 2
+
+
+def test_the_episodes_of_a_trl_trainer_go_as_in_trl(spark, tmp_path):
+    async def later() -> str:
+        """Returns a word."""
+        return "async"
+
+    def sooner() -> str:
+        """Returns many words."""
+        return "sync " * 300
+
+    def call(name):
+        return f"<tool_call>\n{json.dumps({'name': name, 'arguments': {}})}\n</tool_call>"
+
+    turns = [call("later") + call("sooner"), "<tool_call>{</tool_call>", "More."]
+    scripted = MODELS["save_scripted_model"](tmp_path / "model", {"Go?": turns})
+    sizes = {"max_steps": 1, "per_device_train_batch_size": 2, "num_generations": 2, "max_completion_length": 1900}
+    rows, seen = [{"prompt": [{"role": "user", "content": "Go?"}]}], []
+
+    def recorded(completions, **kwargs):
+        seen.extend(completions)
+        return [0.0, 1.0]
+
+    GRPOTrainer(str(scripted), recorded, GRPOConfig(tmp_path / "out", bf16=False, **sizes), rows, tools=[later, sooner]).train()
+
+    assert [message["content"] for message in seen[0] if message["role"] == "tool"] == [sooner(), "async"]
+    assert seen[0][-1] == {"role": "assistant", "content": turns[1]}
+    assert "max-turns: 1900" in (tmp_path / "out/run/recipe.yaml").read_text()
 
 
 def test_mistakes_stop_the_run_with_one_message(spark, policy, tmp_path):

@@ -16,7 +16,7 @@ from pyspark.sql import Row
 from waggle._overrides import _with_step_size
 from waggle._rewards import channels
 from waggle._session import spark_key
-from waggle._tables import data_frame, local_rows
+from waggle._tables import data_frame, local_rows, warn_of_random_transform
 
 
 @pytest.mark.slice
@@ -82,15 +82,17 @@ def test_a_datasets_transform_is_applied():
     assert local_rows(stored.with_format("pandas")) == local_rows(stored.to_iterable_dataset()) == [{"text": "a"}, {"text": "b"}]
 
 
-def test_only_a_random_transform_gets_a_warning(recwarn):
+def test_only_a_random_transform_of_repeated_rows_gets_a_warning(recwarn):
     from datasets import Dataset
 
     stored, draws = Dataset.from_dict({"weight": [1.0, float("nan")]}), iter(range(100))
-    local_rows(stored.with_transform(lambda batch: batch))
+    drawn = stored.repeat(2).with_transform(lambda batch: {"draw": [next(draws) for _ in batch["weight"]]})
+    assert [row["draw"] for row in local_rows(drawn)] == [0, 1, 2, 3]
+    warn_of_random_transform(drawn, lambda rows: False)
+    warn_of_random_transform(stored.with_transform(lambda batch: batch), lambda rows: True)
     assert not [warning for warning in recwarn if "transform is random" in str(warning.message)]
     with pytest.warns(UserWarning, match="all epochs see the same"):
-        rows = local_rows(stored.repeat(2).with_transform(lambda batch: {"draw": [next(draws) for _ in batch["weight"]]}))
-    assert [row["draw"] for row in rows] == [0, 1, 2, 3]
+        warn_of_random_transform(drawn, lambda rows: True)
 
 
 def test_collected_rows_keep_their_field_names():

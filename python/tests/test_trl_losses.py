@@ -4,7 +4,7 @@ import json
 
 import pytest
 from waggle import _migration
-from waggle.trl import _omitted, _sampling, _table
+from waggle.trl import _length, _omitted, _sampling, _table
 from waggle.trl._configs import CONFIGS
 
 
@@ -87,11 +87,27 @@ def test_generation_kwargs_override_the_sampling_fields():
 
 
 def test_a_models_own_dropout_and_router_loss_are_not_dropped_silently():
-    config = {"attention_dropout": 0.0, "resid_pdrop": 0.1, "router_aux_loss_coef": 0.001}
-    dropout, router = _omitted.differences(plan("sft"), config)
+    config = {"attention_dropout": 0.0, "resid_pdrop": 0.1, "summary_first_dropout": 0.1, "router_aux_loss_coef": 0.001}
+    dropout, router = _omitted.differences(plan("sft"), config, is_adapter=False)
     assert "(resid_pdrop) has no effect" in dropout.message
-    assert "no load-balancing loss" in router.message
-    assert not list(_omitted.differences(plan("dpo", router_aux_loss_coef=0), config))
+    assert router.name == "router-loss-not-applied"
+    assert [one.name for one in _omitted.differences(plan("sft"), config, is_adapter=True)] == ["setting-without-effect"] * 2
+    assert not list(_omitted.differences(plan("dpo", router_aux_loss_coef=0), config, is_adapter=False))
+
+
+@pytest.mark.parametrize(
+    ("kind", "fields", "is_repeated"),
+    [
+        ("sft", {}, True),
+        ("sft", {"num_train_epochs": 1}, False),
+        ("sft", {"max_steps": 3}, False),
+        ("sft", {"max_steps": 4}, True),
+        ("grpo", {"max_steps": 40, "num_iterations": 2}, False),
+        ("grpo", {"max_steps": 21}, True),
+    ],
+)
+def test_whether_a_training_repeats_its_twenty_rows(kind, fields, is_repeated):
+    assert _length.repeats_rows(plan(kind, **fields), 20) == is_repeated
 
 
 @pytest.mark.parametrize(

@@ -1,5 +1,6 @@
 """What a TRL script finds in output_dir and in its model objects after training."""
 
+import itertools
 import json
 import math
 import os
@@ -11,6 +12,7 @@ from pathlib import Path
 import pytest
 import torch
 import waggle
+from datasets import Dataset
 from peft import AutoPeftModelForCausalLM, LoraConfig, PeftModel, get_peft_model
 from safetensors.torch import load_file, save_file
 from transformers import AutoModelForCausalLM, AutoModelForSequenceClassification, AutoTokenizer
@@ -365,6 +367,18 @@ def test_the_best_checkpoint_exists_when_none_was_due_and_names_a_changed_base(t
     assert PeftModel.from_pretrained(resized_again, tmp_path / "checkpoint-1").lm_head.weight.equal(model.lm_head.weight)
     waggle.Model.load(tmp_path / "checkpoint-1").save(tmp_path / "merged")
     assert [entry["epoch"] for entry in trainer.state.log_history[:2]] == [0.75, 1]
-    with warnings.catch_warnings(), pytest.raises(UserWarning, match="training again resets AdamW's moments"):
-        warnings.filterwarnings("error", "Unlike in TRL")
+    with pytest.raises(waggle.Error, match=r"(?s)Cannot start the run.*training again resets AdamW's moments"):
         trainer.train()
+    trainer.save_model(tmp_path / "kept")
+    assert PeftModel.from_pretrained(resized_again, tmp_path / "kept")
+
+
+def test_a_random_transform_stops_a_run_of_several_epochs(tmp_path):
+    draws = itertools.count()
+    rows = Dataset.from_list(TEXTS).with_transform(lambda batch: {"text": [f"{one} {next(draws)}" for one in batch["text"]]})
+
+    with pytest.raises(waggle.Error, match=r"(?s)Cannot start the run.*random-transform"):
+        SFTTrainer(BASE, SFTConfig(tmp_path, **FAST | {"max_steps": 2}), train_dataset=rows).train()
+    with pytest.raises(waggle.Error, match=r"(?s)Cannot start the run.*random-transform"):
+        waggle.Sft(BASE, passes=2).fit(rows, tmp_path / "estimator")
+    SFTTrainer(BASE, SFTConfig(tmp_path, strict=True, **FAST), train_dataset=rows).train()

@@ -47,7 +47,7 @@ def trl_settings(stored: dict[str, Any], wanted: dict[str, Any]) -> None:
     # Earlier releases applied no dropout.
     before, now = stored.get("lora"), wanted.get("lora")
     if isinstance(before, dict) and isinstance(now, dict) and "dropout" not in before and now.pop("dropout", 0):
-        warn(RunWarning("dropout-not-applied", "lora_dropout has no effect: the run began without dropout, and continues so"))
+        warn(RunWarning("setting-without-effect", "lora_dropout has no effect: the run began without dropout, and continues so"))
     stored.setdefault("checkpoints.result", "last")
     # They left out this default, as a script's recipe_settings may too.
     for reference in (stored.get("phases[0].reference"), wanted.get("phases[0].reference")):

@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import importlib
 import itertools
+from collections.abc import Callable
 from typing import Any
 
 from pyspark.sql import DataFrame, SparkSession
@@ -162,19 +163,29 @@ def _converted(value: Any, kind: DataType) -> Any:
     return float(value) if isinstance(kind, DoubleType) else value
 
 
-def _transformed_rows(dataset: Any) -> list[Any]:
-    """Returns the rows of a Dataset after its transform, which Dataset.to_list would skip."""
-    rows = list(map(encoded, dataset))
-    again = list(map(encoded, itertools.islice(dataset, _COMPARED_ROWS)))
-    if repr(plain(again)) != repr(plain(rows[:_COMPARED_ROWS])):  # NaN equals itself only as text.
+def _has_transform(table: Any) -> bool:
+    return hasattr(table, "with_transform") and table.format["type"] == "custom"
+
+
+def warn_of_random_transform(table: Any, is_repeated: Callable[[int], bool]) -> None:
+    """Reports a training set whose transform should give other rows in each pass.
+
+    Args:
+        is_repeated: Whether the training may take more than one pass over this many rows.
+    """
+
+    def first_rows() -> str:
+        # NaN equals itself only as text.
+        return repr(plain(list(map(encoded, itertools.islice(table, _COMPARED_ROWS)))))
+
+    if _has_transform(table) and is_repeated(len(table)) and first_rows() != first_rows():
         warn(
             RunWarning(
                 "random-transform",
-                "The dataset's transform is random, but Waggle reads the rows once, so all epochs see the same ones "
-                "(for new ones, train one epoch on dataset.repeat(epochs).with_transform(...))",
+                "The training set's transform is random, but Waggle reads the rows once, so all epochs see the same ones "
+                "(for new ones, set num_train_epochs=1, and train on dataset.repeat(epochs).with_transform(...))",
             )
         )
-    return rows
 
 
 def local_rows(table: Any) -> list[dict[str, Any]]:
@@ -190,8 +201,8 @@ def local_rows(table: Any) -> list[dict[str, Any]]:
         rows = table.astype(object).where(table.notna(), None).to_dict("records")
     elif hasattr(table, "to_pylist"):
         rows = table.to_pylist()
-    elif hasattr(table, "with_transform") and table.format["type"] == "custom":
-        rows = _transformed_rows(table)
+    elif _has_transform(table):
+        rows = list(map(encoded, table))  # Dataset.to_list would skip the transform.
     elif hasattr(table, "to_list"):
         rows = table.to_list()
     rows = plain(rows) if isinstance(rows, list) else rows

@@ -36,7 +36,7 @@ from waggle._saving import ParamsWriter, SavedParams
 from waggle._script import Script
 from waggle._service import Run
 from waggle._settings import CommonSettings
-from waggle._tables import any_session, data_frame, has_splits, splits
+from waggle._tables import any_session, data_frame, has_splits, splits, warn_of_random_transform
 from waggle._training import COMMON, Follow, exclusive, train
 from waggle._transport import call
 from waggle.model import Model, ParamMap
@@ -363,6 +363,7 @@ class Method(Estimator[Model], CommonSettings, AssignableParams, SavedParams):
         values = self._values()
         environment = Environment.taken_from(values)
         dataset, held_out = _with_splits(dataset, held_out, values)
+        warn_of_random_transform(dataset, lambda _: values.get("num_train_epochs", 2) > 1)
         base, prompts, output = (values.pop(name, None) for name in ("output_dir", "inputCol", "outputCol"))
         needs_no_prompts = dataset is None and environment.has_problems
         table = None if needs_no_prompts or isinstance(dataset, str | os.PathLike) else data_frame(dataset, exact=True)

@@ -12,7 +12,7 @@ from contextlib import contextmanager
 from importlib import import_module
 from typing import Any, SupportsIndex
 
-from waggle._warnings import RunWarning, warn
+from waggle.errors import Error
 
 _USES_MODEL = "it uses the model"
 
@@ -67,19 +67,24 @@ class CurrentModel:
             finally:
                 self._is_paused = before
 
+    def require_unchanged(self) -> None:
+        """Raises Error, once, if the script has changed the weights that it was given."""
+        with self._lock:
+            if self._is_current and (marks := _marks(self._held())) != self._marks:
+                self._marks = marks
+                raise Error(
+                    "Cannot continue training: a callback or a reward changed, froze or unfroze weights of the model object,"
+                    " which is a copy that training does not see (make the change before train(), with a trainer for each stage)"
+                )
+
     def close(self) -> None:
-        """Stops following, and warns if the script has changed the weights that it was given."""
+        """Stops following, and checks the weights a last time."""
         with self._lock:
             self._unguard()
-            was_current, self._is_current = self._is_current, False
-            if was_current and _marks(self._held()) != self._marks:
-                warn(
-                    RunWarning(
-                        "callback-holds-model",
-                        "A callback or a reward changed or froze weights of the model object. Unlike in TRL, training does not"
-                        " see that, because the object is a copy (make the change before train())",
-                    )
-                )
+            try:
+                self.require_unchanged()
+            finally:
+                self._is_current = False
 
     def _unguard(self) -> None:
         for module in self._guarded:

@@ -204,6 +204,7 @@ class Flow:
         while True:
             trainer.control.should_log = trainer.control.should_evaluate = trainer.control.should_save = False
             trainer._fire("on_step_begin")
+            trainer._policy.require_unchanged()
             self._store()
             begun = time.monotonic()
             if (line := self.steps.train()) is None:

@@ -34,6 +34,12 @@ def translate(plan: Plan) -> None:
     plan.settings["checkpoints.keep-last"] = max(args.save_total_limit or 0, 0) or _KEEP_ALL
 
 
+def repeats_rows(plan: Plan, rows: int) -> bool:
+    """Returns whether a translated plan takes more than one pass over this many rows."""
+    steps, size = plan.settings["phases[0].steps"], plan.keywords["problems" if plan.samples else "batch_size"]
+    return bool(plan.settings["phases[0].passes"] > 1 or (steps - 1) * size >= rows)
+
+
 def _is_amount(value: object) -> bool:
     return isinstance(value, numbers.Real) and 0 <= float(value) < math.inf
 

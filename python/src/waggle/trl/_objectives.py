@@ -54,7 +54,10 @@ FIELDS = (
     honored(
         "disable_dropout", "turns off `lora_dropout`, which RL never applies; a model's own dropout is always off, with a warning"
     ),
-    honored("router_aux_loss_coef", "only 0; a model whose own coefficient would apply gets a warning"),
+    honored(
+        "router_aux_loss_coef",
+        "only 0; a model whose own coefficient would apply stops the run, or with an adapter gets a warning",
+    ),
     without_effect("label_smoothing_factor", "only SFT reads it", "dpo kto reward grpo rloo distillation", is_reported=True),
     without_effect(
         "label_smoothing discopop_tau f_alpha_divergence_coef vespo_k_pos vespo_lambda_pos vespo_k_neg vespo_lambda_neg"

@@ -13,12 +13,15 @@ from waggle._transport import call
 from waggle._warnings import RunWarning, warn
 from waggle.trl._plan import Plan
 
+# The rates of classification heads do not apply to a language model.
+_DROPOUT = re.compile("(?!classifier_|summary_).*(dropout|pdrop)")
+
 
 def warn_of_differences(plan: Plan, model: str, *, is_adapter: bool) -> None:
     """Warns of each difference for a Hub id, a folder or a run."""
     spark = any_session()
     config = json.loads(call(spark, "recipes.config", located(spark, model)))
-    for difference in differences(plan, config):
+    for difference in differences(plan, config, is_adapter=is_adapter):
         warn(difference)
     if not is_adapter and pads_with_eos(config):
         # A script can do nothing about it, so it is no warning.
@@ -33,16 +36,18 @@ def pads_with_eos(config: Mapping[str, Any]) -> bool:
     return is_eos and config.get("model_type") not in ("gpt2", "gpt_neox")
 
 
-def differences(plan: Plan, config: Mapping[str, Any]) -> Iterator[RunWarning]:
+def differences(plan: Plan, config: Mapping[str, Any], *, is_adapter: bool) -> Iterator[RunWarning]:
     """Yields one warning for each difference, given the model's config.json."""
     config = config.get("text_config") or config
-    rates = [name for name, rate in config.items() if re.search("dropout|pdrop", name) and rate]
+    rates = [name for name, rate in config.items() if _DROPOUT.match(name) and rate]
     if rates and not getattr(plan.args, "disable_dropout", False):
         yield RunWarning(
-            "dropout-not-applied", f"The model's dropout ({', '.join(rates)}) has no effect: Waggle applies only LoRA's dropout"
+            "setting-without-effect",
+            f"The model's dropout ({', '.join(rates)}) has no effect: Waggle applies only LoRA's dropout",
         )
     if config.get("router_aux_loss_coef") and getattr(plan.args, "router_aux_loss_coef", 0) is None:
         yield RunWarning(
-            "router-loss-not-applied",
+            # An adapter leaves the routers frozen, so only full training needs that loss to keep them balanced.
+            "setting-without-effect" if is_adapter else "router-loss-not-applied",
             "The model's router_aux_loss_coef has no effect: Waggle has no load-balancing loss (set router_aux_loss_coef=0)",
         )

@@ -104,6 +104,11 @@ class Policy:
         if self._current:
             self._current.expire()
 
+    def require_unchanged(self) -> None:
+        """Raises Error if the script has changed the model object during training."""
+        if self._current:
+            self._current.require_unchanged()
+
     def lazily(self) -> Any:
         """Returns what `load` would, but defers loading a name or adding an adapter until the result is used."""
         return self._held if self._is_complete else LazyModel(self.load)

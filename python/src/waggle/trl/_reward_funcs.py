@@ -22,7 +22,7 @@ FIELDS = (
         "reward_process", "[where reward functions run](../guides/rewards.md#in-the-script): `auto`, `script` or `executors`"
     ),
     honored("reward_weights", "`composer.weights`"),
-    honored("max_tool_calling_iterations", "`environment.max-tool-calling-iterations`; if unset, an episode has up to 10 turns"),
+    honored("max_tool_calling_iterations", "`environment.max-tool-calling-iterations`"),
 )
 
 
@@ -42,6 +42,17 @@ def translate(plan: Plan) -> None:
     elif plan.is_set("reward_process"):
         plan.keywords["reward_process"] = plan.args.reward_process
     plan.keywords["reward_weights"] = plan.args.reward_weights
+
+
+def episode_settings(plan: Plan) -> dict[str, Any]:
+    """Returns the recipe values with which episodes go as in TRL."""
+    if "max_tool_calling_iterations" not in plan.keywords:
+        return {}
+    settings: dict[str, Any] = {"environment.async-calls": "last", "episodes.malformed-calls": "end"}
+    if plan.args.max_tool_calling_iterations is None:
+        # Each turn has a token, so this is no limit.
+        settings["episodes.max-turns"] = plan.args.max_completion_length
+    return settings
 
 
 def script(plan: Plan, state: Callable[[], TrainerState]) -> Script:

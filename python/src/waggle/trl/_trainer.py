@@ -18,6 +18,7 @@ from waggle._jvm import is_running
 from waggle._messages import Interface
 from waggle._params import PathLike
 from waggle._script import Script
+from waggle._tables import warn_of_random_transform
 from waggle._training import resumed
 from waggle._trl import unknown_keywords
 from waggle._warnings import Collector, RunWarning, collected, hint, warn
@@ -34,6 +35,7 @@ from waggle.trl import (
     _foreign,
     _former,
     _handler,
+    _length,
     _loading,
     _logs,
     _names,
@@ -163,13 +165,12 @@ class Trainer(Outputs, metaclass=_TrainerType):
         """Does nothing: there is no process group to close, and the Spark session stays open for the rest of the script."""
 
     def train(self, resume_from_checkpoint: bool | PathLike | None = None) -> TrainOutput:
-        """Trains, and updates the model object if the script holds one. Another call continues from the trained weights.
+        """Trains, and updates the model object if the script holds one.
 
         Args:
             resume_from_checkpoint: True for the latest checkpoint in output_dir, or a checkpoint-N folder. The run
-                continues with its stored data, and warns if the script's data or functions differ. After a failure, it takes
-                the corrected functions. Its length may change, and settings that do not affect what it learns, such as
-                save_steps.
+                continues with the script's current functions and its stored data, and warns if either has changed. Its length
+                may change, and settings that do not affect what it learns, such as save_steps.
         """
         with collected(Collector(self._shown)), tempfile.TemporaryDirectory() as pickles:
             return self._train(resume_from_checkpoint, pickles)
@@ -213,7 +214,7 @@ class Trainer(Outputs, metaclass=_TrainerType):
                 RunWarning(
                     "optimizer-reset",
                     "Unlike in TRL, training again resets AdamW's moments (to keep them, raise num_train_epochs or max_steps and"
-                    " pass resume_from_checkpoint=True)",
+                    " pass resume_from_checkpoint=True; to start with new ones, create another trainer)",
                 )
             )
         source = self._policy.current(self._scratch)
@@ -221,6 +222,7 @@ class Trainer(Outputs, metaclass=_TrainerType):
         _vision.warn_of_differences(plan)
         estimator, data = self._estimator(plan, source, self._dataset("train_dataset"), self._dataset("eval_dataset"))
         estimator._script = script
+        warn_of_random_transform(self._dataset("train_dataset"), lambda rows: _length.repeats_rows(plan, rows))
         _conventions.note_differences(plan, plan.text_roles or data.roles)
         if self.args.eval_on_start and self._dataset("eval_dataset") is None:
             raise Error("Missing value: eval_dataset (eval_on_start needs one)")
@@ -332,7 +334,9 @@ class Trainer(Outputs, metaclass=_TrainerType):
         variables = _tokenizer_check.template_variables(plan, self._policy.tokenizer, data.roles, data.sample)
         keywords = plan.keywords | ({} if source.adapter is None else {"lora": None})
         keywords |= _teacher.keywords(plan, self._scratch)
-        settings = data.settings | (_data.chat_format(self.args, variables) if variables else {}) | plan.settings
+        # A resumed run keeps these, so they are not compared as part of the plan.
+        settings = data.settings | _reward_funcs.episode_settings(plan)
+        settings |= (_data.chat_format(self.args, variables) if variables else {}) | plan.settings
         if source.adapter is not None:
             settings["models.policy.adapter"] = _trainable.kept_adapter(plan)
         if source.pad_token:

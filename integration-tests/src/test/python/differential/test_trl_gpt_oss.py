@@ -44,7 +44,12 @@ def test_a_dequantized_model_trains_from_its_folder(has_adapter, published, tmp_
     trained = next(tensor for name, tensor in model.named_parameters() if ("lora_B" if has_adapter else "experts") in name)
     before = trained.detach().clone()
 
-    script.trainer(waggle.trl, "SFT", tmp_path, {"max_steps": 2}, model=model, train_dataset=[{"text": TEXT}] * 4).train()
+    trainer = script.trainer(waggle.trl, "SFT", tmp_path, {"max_steps": 2}, model=model, train_dataset=[{"text": TEXT}] * 4)
+    if not has_adapter:
+        with pytest.raises(waggle.Error, match=r"(?s)Cannot start the run.*no load-balancing loss"):
+            trainer.train()
+        trainer.args.router_aux_loss_coef = 0
+    trainer.train()
 
     assert not trained.equal(before)
     assert "the model in memory differs" not in capfd.readouterr().out

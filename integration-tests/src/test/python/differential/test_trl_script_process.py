@@ -119,7 +119,6 @@ def test_a_callback_sees_the_weights_of_its_steps_checkpoint(given, lora, folder
     torch.testing.assert_close(load_file(tmp_path / "saved" / file), saved[2], rtol=0, atol=0)
     assert seen[3]["sum"] == pytest.approx(sum(one.double().sum().item() for one in saved[3].values()), abs=1e-9)
     assert not (output / "run/current-weights").exists()
-    assert "callback-holds-model" not in [one.name for one in trainer.warnings]
 
 
 def test_a_reward_runs_the_current_adapter_on_a_4_bit_model(folder, tmp_path, monkeypatch):
@@ -132,6 +131,9 @@ def test_a_reward_runs_the_current_adapter_on_a_4_bit_model(folder, tmp_path, mo
     def odd_tokens(completion_ids, **_):
         with torch.no_grad():
             seen.append(model(TOKENS).logits)
+            # This freezes the adapter for a while, which is no change.
+            with model.disable_adapter():
+                model(TOKENS)
         return [float(sum(token % 2 for token in ids)) for ids in completion_ids]
 
     fields = {"per_device_train_batch_size": 16, "num_generations": 4, "max_completion_length": 6, "save_steps": 1}
@@ -146,7 +148,7 @@ def test_a_reward_runs_the_current_adapter_on_a_4_bit_model(folder, tmp_path, mo
         assert not seen[step].equal(seen[step - 1])
 
 
-def test_an_unused_model_costs_nothing_and_a_changed_one_is_reported(folder, tmp_path):
+def test_an_unused_model_costs_nothing_and_a_changed_one_stops_the_run(folder, tmp_path):
     written = []
 
     class Freezing(TrainerCallback):
@@ -159,7 +161,8 @@ def test_an_unused_model_costs_nothing_and_a_changed_one_is_reported(folder, tmp
     trainer = script.trainer(
         waggle.trl, "SFT", tmp_path, fields, model=script.load("SFT", folder, lora=False), callbacks=[Freezing]
     )
-    with pytest.warns(UserWarning, match="changed or froze weights of the model object"):
+    with pytest.raises(waggle.Error, match="changed, froze or unfroze weights of the model object"):
         trainer.train()
 
-    assert written == [False, False, True]
+    assert written == [False, False]
+    assert trainer.state.global_step == 2
