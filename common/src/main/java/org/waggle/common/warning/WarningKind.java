@@ -151,22 +151,10 @@ public enum WarningKind {
             "Nearly all recent calls of a tool failed or were malformed, so the policy trains on error messages. Read the calls in the view `turns`, or try the tool with `waggle play`."),
     CONSTANT_TOOL(
             "A tool gave the same result to nearly all calls, whatever their arguments. Unless it only confirms an action, it probably returns an error as a normal result."),
-    TRUNCATED_OBSERVATIONS(
-            "Results of tools or of the environment were cut. Raise `episodes.max-observation-tokens` and `max-tokens`, or return shorter results."),
-    TRL_REASONING_IN_CONTENT(
-            "A reward function gets the reasoning inside a message's content, where TRL separates it. Set `rewards.NAME.messages: trl`."),
-    TRL_LIST_RESULTS(
-            "A reward function gets a tool's list as text, where TRL passes the list. Set `rewards.NAME.messages: trl`."),
-    TRL_CALL_ORDER(
-            "Tools ran in the order of their calls, where TRL runs async tools last. Set `environment.async-calls: last`."),
     TRL_MODULE_STATE(
             "A tool changes a global variable, of which each worker process has a copy. Keep the state in an environment class, or set `environment.workers: 1`."),
     REWARD_KEEPS_STATE(
             "A reward function on the executors changes a variable, such as a list or a counter. Each executor has its own copy, which the script never sees and a resumed run starts anew. Run it [in the script](../guides/rewards.md#in-the-script), or record values with `log_extra`."),
-    TRL_MALFORMED_CALLS(
-            "An episode went on after a malformed tool call, where TRL ends it. Set `episodes.malformed-calls: end`."),
-    TRL_MAX_TURNS(
-            "An episode was still calling tools at `episodes.max-turns`, where TRL has no limit by default. Raise the limit."),
     TRACKER_FAILURE(
             "An experiment tracker did not receive some of the run's events. Training is not affected, and the message says how to send them later."),
 
@@ -219,21 +207,17 @@ public enum WarningKind {
     CHANGED_DATA_IGNORED(
             "A dataset now has other rows than when the run started. A resumed run always continues with its snapshot. To train on the new rows, start another run, from this run's model if you like."),
     CHANGED_CODE_IGNORED(
-            "A reward, a tool or an environment was edited or replaced after the run stored its code. A resumed run continues with the stored code. To use the new code, pass it to `waggle.resume`, or its file to `waggle train --resume RUN --reward`."),
+            "A reward, a tool or an environment was edited or replaced after the run stored its code. This stops a resume too, except for `--resume auto` and the restarts of a server, which keep the stored code. To use the new code, pass it to `waggle.resume`, or its file to `waggle train --resume RUN --reward`. To keep the stored code, allow this warning."),
     CHANGED_CODE_USED(
             "A function of a `waggle.trl` trainer, or a reward that runs in the script, was edited after the run started. The run continues with the new code, and records from which step. To train on one reward throughout, restore it or start another run."),
-    CHANGED_MODEL_IGNORED(
-            "A script resumes a run that started from another model than the one that it now passes. The run continues from its own checkpoint. To train the other model, do not resume."),
     RESUMED_WITHOUT_COMPARISON(
             "A resumed run uses its stored data and code, but could not check whether yours are still the same: it has no record of them, the rows are passed in another form, or they cannot be read now. If you have changed them, start another run."),
 
     // Python and Spark ML programs
     SETTING_WITHOUT_EFFECT(
-            "A keyword, a config field or an environment variable does nothing in Waggle. [The table of fields](trl-fields.md#without-effect) says why. Remove it."),
-    DROPOUT_NOT_APPLIED(
-            "The model's config asks for dropout, but Waggle has only LoRA's; or a resumed run began without that. Set the rate to 0, and watch the validation loss for overfitting."),
+            "A keyword, a config field, an environment variable or a model's own dropout or router loss does nothing in Waggle. [The table of fields](trl-fields.md#without-effect) says why. Remove it, or set it to 0."),
     ROUTER_LOSS_NOT_APPLIED(
-            "The model's config has a load-balancing loss for its experts, which TRL would add and Waggle does not. Set `router_aux_loss_coef=0` to accept that."),
+            "A mixture of experts is trained in full, and its config has a load-balancing loss, which TRL would add and Waggle does not. Set `router_aux_loss_coef=0` to accept that."),
     VISION_TOWER_FROZEN(
             "TRL would train the vision tower or its connector, which Waggle keeps frozen. To get the same model from both, freeze them in the model object, or name only the decoder's modules in `target_modules`."),
     IMAGE_TOKENS_NOT_TRAINED(
@@ -243,9 +227,9 @@ public enum WarningKind {
     DEVICES_INFERRED(
             "One device's batch does not divide into groups, so the script was written for several GPUs, and Waggle assumes the fewest that fit. Set `num_devices` to the number that it was written for."),
     OPTIMIZER_RESET(
-            "A second `train()` starts from the trained weights with a new optimizer, whereas TRL keeps its moments. To keep them, lengthen the run and pass `resume_from_checkpoint=True`."),
+            "A second `train()` starts from the trained weights with a new optimizer, whereas TRL keeps its moments. To keep them, lengthen the run and pass `resume_from_checkpoint=True`. To start with new ones, create another trainer."),
     RANDOM_TRANSFORM(
-            "The dataset's transform gives other rows each time, but a run reads them once, so every epoch sees the same ones. Repeat the dataset before the transform, and train for one epoch."),
+            "The training set's transform gives other rows each time, but a run reads them once, so every epoch sees the same ones. Repeat the dataset before the transform, and train for one epoch."),
     FORMATTING_FUNC_UNUSED(
             "As in TRL, another column takes precedence over the text that `formatting_func` returns. Rename or remove that column."),
     LEFT_PADDING_ATTENDED(
@@ -260,8 +244,6 @@ public enum WarningKind {
             "A function evaluates code with `eval` or `exec`, and some global variables were not sent to the executors with it. If that code needs one, name it in the function."),
     CALLBACK_EVENT_NOT_DELIVERED(
             "A callback has a method for an event that happens only on the executors, and is never called. Use `on_step_end` or `on_evaluate`."),
-    CALLBACK_HOLDS_MODEL(
-            "A callback or a reward changed or froze weights of the model object. That object is a copy, so training does not see the change. Make it before `train()`."),
     CALLBACK_STATE_UNUSED(
             "The checkpoint has the state of a callback that the resuming trainer lacks. Pass that callback again if it is still needed."),
     TRACKER_SKIPPED(
@@ -313,7 +295,12 @@ public enum WarningKind {
             UNPAIRED_EXPERT_TARGETS,
             LEFT_PADDING_ATTENDED,
             TEMPLATE_TOKENS_NOT_ADDED,
-            SAVING_WILL_FAIL);
+            SAVING_WILL_FAIL,
+            OPENING_TOO_LONG,
+            CHANGED_CODE_IGNORED,
+            ROUTER_LOSS_NOT_APPLIED,
+            OPTIMIZER_RESET,
+            RANDOM_TRANSFORM);
 
     private final String explanation;
 

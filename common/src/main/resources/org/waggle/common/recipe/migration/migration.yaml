@@ -16,6 +16,7 @@ old-values:
   objective.actor-critic.value-bias: false
   objective.actor-critic.value-learning-rate: 0
   prompt.chat.tool-format: template-json
+  recipe.episodes: {max-turns: 10, max-turn-tokens: 0, max-observation-tokens: 256, max-prompt-tokens: 2048}
   recipe.validation: {loss: never}
   reward.code.grading: strict
   reward.exact-match.any-listed: false
@@ -34,6 +35,7 @@ old-values:
   reward.single-answer.unfinished-reasoning: score
   reward.sql-result.unfinished-reasoning: score
   reward.tool-calls.unfinished-reasoning: score
+  reward.trl.messages: text
   reward.verdict.unfinished-reasoning: score
   sampler.self-evaluation-examples.min-tie-reward: -1e300
   tracker.tensorboard.samples: true
