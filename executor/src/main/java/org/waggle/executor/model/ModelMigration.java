@@ -1,5 +1,6 @@
 package org.waggle.executor.model;
 
+import org.waggle.executor.text.tokenizer.Tokenizer;
 import org.waggle.executor.model.policy.InitialWeights;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import java.util.stream.Collectors;
@@ -21,7 +22,7 @@ import org.waggle.executor.model.policy.RandomAdapter;
 
 /**
  * Gives the weights of earlier releases the meaning that they were trained with. Their reward models scored at the end
- * of the turn, and their runs padded an adapter on some layers to all layers.
+ * of the turn. Their runs padded an adapter on some layers to all layers, and gave an adapter its base's tokenizer.
  */
 public final class ModelMigration {
     private ModelMigration() {}
@@ -58,15 +59,24 @@ public final class ModelMigration {
         return isUnrecorded ? stored.scoredAt(ScoredToken.END_OF_TURN) : stored;
     }
 
-    /** Returns whether a run's checkpoint may hold the model's adapter padded. */
-    static boolean mayBePadded(Model model) {
+    /** Returns whether an earlier release may have begun a run on this model with another tokenizer or layout. */
+    static boolean mayDifferFromSaved(Model model) {
+        boolean continuesAdapter = model.spec().adapter() instanceof Lora && !(model.weights() instanceof RandomAdapter);
+        return continuesAdapter || mayBePadded(model) || !model.hints().isEmpty();
+    }
+
+    /** Returns a model with the tokenizer and the layout that it has in a run's checkpoint. */
+    static Model asSaved(Model model, Storage storage, Path checkpoint) {
+        ModelFolder saved = new ModelFolder(storage, new Path(checkpoint, model.spec().name()));
+        return withSavedLayers(saved.has(Tokenizer.RULES_FILE) ? model.withTokenizer(saved.files()) : model, saved);
+    }
+
+    private static boolean mayBePadded(Model model) {
         return model.spec().adapter() instanceof Lora lora && !lora.layers().isEmpty();
     }
 
     /** Pads an adapter if the checkpoint holds it padded, since the optimizer state then has that layout. */
-    static Model withSavedLayers(Model model, Storage storage, Path checkpoint) {
-        ModelFolder saved =
-                new ModelFolder(storage, new Path(checkpoint, model.spec().name()));
+    private static Model withSavedLayers(Model model, ModelFolder saved) {
         if (!mayBePadded(model) || model.weights() instanceof RandomAdapter || !saved.has(AdapterConfig.FILE)) {
             return model;
         }

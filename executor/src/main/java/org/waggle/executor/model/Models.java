@@ -61,21 +61,17 @@ public final class Models {
         return models;
     }
 
-    /**
-     * Like {@link #ofNodes}, for a run that may be resuming. A resumed run keeps its checkpoint's tokenizer, even if an
-     * adapter's tokenizer differs from its base model's, and the layers of its checkpoint's adapter.
-     */
+    /** Like {@link #ofNodes}, for a run that may be resuming. Its models keep the form that its checkpoint has. */
     public static List<Model> ofRun(Recipe recipe, Storage storage, RunFolder folder) {
         List<Model> models = ofNodes(recipe, storage, ModelMigration.scoredToken(storage, folder));
-        if (models.stream().allMatch(model -> model.hints().isEmpty() && !ModelMigration.mayBePadded(model))) {
+        if (models.stream().noneMatch(ModelMigration::mayDifferFromSaved)) {
             return models;
         }
         CheckpointStore store = new CheckpointStore(storage, folder.checkpoints());
         return store.latestIntact(message -> {})
                 .map(manifest -> store.folder(manifest.step()))
                 .map(saved -> models.stream()
-                        .map(model -> withSavedTokenizer(model, storage, saved))
-                        .map(model -> ModelMigration.withSavedLayers(model, storage, saved))
+                        .map(model -> ModelMigration.asSaved(model, storage, saved))
                         .toList())
                 .orElse(models);
     }
@@ -84,13 +80,6 @@ public final class Models {
      * Returns the model with the tokenizer saved in a checkpoint, or unchanged if there is none. The checkpoint may
      * hold another model, from an earlier phase, or a model without a tokenizer file.
      */
-    private static Model withSavedTokenizer(Model model, Storage storage, Path checkpoint) {
-        Path saved = new Path(checkpoint, model.spec().name());
-        return storage.exists(new Path(saved, Tokenizer.RULES_FILE))
-                ? model.withTokenizer(new ModelFolder(storage, saved).files())
-                : model;
-    }
-
     private static Model open(String name, Recipe recipe, Storage storage) {
         ModelRecipe model = recipe.model(name);
         if (model == null) {
