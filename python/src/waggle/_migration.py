@@ -32,10 +32,9 @@ def code_manifest(stored: Mapping[str, Any]) -> dict[str, Any]:
 def trl_inputs(stored: Mapping[str, Any], now: Mapping[str, Any]) -> tuple[dict[str, Any], list[str]]:
     """Returns a run's record of its inputs, completed from the script's, and the names of the arguments that it lacked.
 
-    Earlier releases stored no code, and no digest of a formatting function or a DataFrame. An unknown effect of
-    the collator is None.
+    Earlier releases stored no code, and no digest of a collator, a formatting function or a DataFrame.
     """
-    record: dict[str, Any] = {"collated": None, **now, **stored}
+    record: dict[str, Any] = {**now, **stored}
     if "code" in stored:
         return record, []
     data = stored.get("data", {})

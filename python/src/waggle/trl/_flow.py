@@ -130,7 +130,7 @@ class Flow:
 
     def _adopt(self, plan: dict[str, Any]) -> None:
         state, self._updates = self._state, plan["updates_per_step"]
-        state.max_steps = plan.get("updates", plan["steps"] * self._updates)  # An earlier server sends none.
+        state.max_steps = plan["updates"]
         state.num_train_epochs = math.ceil(plan["passes"])
         if self._trainer._kind not in SAMPLING:
             # Within an epoch, transformers counts micro-batches, of which the last update may have fewer.

@@ -34,18 +34,11 @@ _REMEDY = "pass the checkpoint as model instead of resuming"
 
 def record(plan: Plan) -> dict[str, Any]:
     """Returns what a new run must remember. The run itself stores the fingerprints of its functions."""
-    return _inputs(plan) | {"collated": _collated(plan)}
-
-
-def _collated(plan: Plan) -> str:
-    return plan.collation.digest() if plan.collation else ""
-
-
-def _inputs(plan: Plan) -> dict[str, Any]:
     data = {name: digest(plan.given.get(name)) for name in _DATASETS}
     if (formatting := plan.given.get("formatting_func")) is not None:
         data["formatting_func"] = _hashed(fingerprint("formatting_func", formatting)["parts"])
-    return {"data": data, "code": {name: _names(plan.given.get(name)) for name in _CODE}}
+    code = {name: _names(plan.given.get(name)) for name in _CODE}
+    return {"data": data, "code": code, "collated": plan.collation.digest() if plan.collation else ""}
 
 
 def warn_of_changes(run: Folder, stored: Mapping[str, Any], plan: Plan, model: str, adopted: Container[str]) -> None:
@@ -60,7 +53,7 @@ def warn_of_changes(run: Folder, stored: Mapping[str, Any], plan: Plan, model: s
         Error: If the model is another one.
     """
     _require_model(run, stored["model"], model)
-    now = _inputs(plan)
+    now = record(plan)
     stored, unknown = _migration.trl_inputs(stored, now)
     for name in dict.fromkeys([*now["data"], *stored["data"]]):
         before, after = stored["data"].get(name), now["data"].get(name)
@@ -69,7 +62,7 @@ def warn_of_changes(run: Folder, stored: Mapping[str, Any], plan: Plan, model: s
         elif before != after:
             _warn_of_data(f"{name} is not the one that {run} started with")
     # A collator is compared by its effect, which other rows would change too.
-    if stored["collated"] is not None and now["data"] == stored["data"] and stored["collated"] != _collated(plan):
+    if now["data"] == stored["data"] and stored["collated"] != now["collated"]:
         _warn_of_data(f"data_collator gives other tokens or labels than when {run} started")
     if not any(name in unknown for name in _CODE):
         _warn_of_code(run, stored["code"], now["code"], plan, adopted)
