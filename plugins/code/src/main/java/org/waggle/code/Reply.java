@@ -33,7 +33,7 @@ final class Reply {
                 .flatMap(Trajectory::lastTurn)
                 .map(last -> last.action().text())
                 .orElse(completion.text());
-        return new Reply(Reasoning.after(Reasoning.split("", turn).content()));
+        return new Reply(Reasoning.reply(completion.extra().getOrDefault(Completion.OPENED, ""), turn));
     }
 
     /**

@@ -66,6 +66,7 @@ class ReplyTest {
                 "Well.\n<code>\n%s</code>",
                 "<answer>%s</answer>",
                 "Here's a function:\n\n%s\nYou can call it:\n```python\nadd(1, 2)\n```",
+                "<reasoning>\n```python\ndef add(): pass\n```\n</reasoning>\n%s",
                 "<think>\n```python\ndef add(): pass\n```\n</think>\n%s"
             })
     void codeIsFoundWithoutAPairOfFences(String template) {

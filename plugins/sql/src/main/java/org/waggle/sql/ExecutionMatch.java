@@ -9,6 +9,7 @@ import java.util.function.Function;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.Problem;
+import org.waggle.common.data.Reasoning;
 import org.waggle.common.data.Remark;
 import org.waggle.common.data.Scores;
 import org.waggle.common.episode.Trajectory;
@@ -61,9 +62,10 @@ record ExecutionMatch(
         return Trajectory.of(completion)
                 .flatMap(Trajectory::lastTurn)
                 .filter(turn -> !turn.action().calls().isEmpty() || SqlEpisodes.exploredInTags(turn))
-                .map(turn ->
-                        turn.action().calls().isEmpty() ? "" : turn.action().text())
-                .orElse(completion.text());
+                .map(turn -> turn.action().calls().isEmpty()
+                        ? ""
+                        : Reasoning.reply("", turn.action().text()))
+                .orElse(completion.reply().text());
     }
 
     private String difference(Reference expected, Database database, String sql) {

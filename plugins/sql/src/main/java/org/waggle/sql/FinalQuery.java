@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.waggle.common.data.Reasoning;
 import org.waggle.common.storage.Json;
 
 /**
@@ -16,10 +16,6 @@ import org.waggle.common.storage.Json;
  * would reward hedging.
  */
 final class FinalQuery {
-    private static final String REASONING = "think|thinking|reasoning|thought";
-    private static final Pattern REASONING_START = Pattern.compile("(?i)<(?:" + REASONING + ")>|\\[THINK]");
-    private static final Pattern REASONING_END = Pattern.compile("(?i)</(?:" + REASONING + ")>|\\[/THINK]");
-
     private static final Pattern ANSWER_TAG = Pattern.compile("(?i)<(/?)(?:solution|answer|final_answer)>");
 
     /** The start of a code block: a tag (group 1) or a fence (group 2) with its language (group 3). */
@@ -36,28 +32,24 @@ final class FinalQuery {
     private FinalQuery() {}
 
     /**
-     * Extracts the query that follows any reasoning: from the last answer tag, else from the last code block, else from
-     * the prose. If no query is found, returns the text itself, for the database to reject.
+     * Extracts the query from the last answer tag, else from the last code block, else from the prose. If no query is
+     * found, returns the text itself, for the database to reject.
+     *
+     * @param reply a completion's {@link Reasoning#reply}
      */
-    static String of(String completion) {
-        String answer = withoutReasoning(completion);
-        Optional<String> tagged = lastTagged(answer).flatMap(FinalQuery::untagged);
-        if (tagged.isPresent()) {
-            return tagged.get();
-        }
-        // Reasoning that never ends has only drafts.
-        return REASONING_START.matcher(answer).lookingAt()
-                ? ""
-                : untagged(answer).orElse(answer);
+    static String of(String reply) {
+        String answer = reply.strip();
+        return lastTagged(answer)
+                .flatMap(FinalQuery::untagged)
+                .or(() -> untagged(answer))
+                .orElse(answer);
     }
 
     /** Returns the query in the first {@code <sql>} tag after any reasoning, unless the turn has an answer tag. */
     static Optional<String> exploratory(String turn) {
-        String text = withoutReasoning(turn);
+        String text = Reasoning.reply("", turn);
         Matcher start = SQL_TAG.matcher(text);
-        if (REASONING_START.matcher(text).lookingAt()
-                || ANSWER_TAG.matcher(text).find()
-                || !start.find()) {
+        if (Reasoning.isUnfinished(text) || ANSWER_TAG.matcher(text).find() || !start.find()) {
             return Optional.empty();
         }
         return Optional.of(of(text.substring(start.end(), end(text, start.end(), "</sql>"))));
@@ -68,25 +60,13 @@ final class FinalQuery {
      * unchanged.
      */
     static String ofReference(String answer) {
+        String reply = Reasoning.reply("", answer);
         boolean isWrapped = !ProseQuery.isQuery(answer)
-                && Stream.of(BLOCK, ANSWER_TAG, REASONING_END)
-                        .anyMatch(mark -> mark.matcher(answer).find());
-        return inJson(answer.strip()).orElseGet(() -> isWrapped ? of(answer) : answer.strip());
-    }
-
-    /** Returns the text after the reasoning or, if nothing follows, the text before the reasoning. */
-    private static String withoutReasoning(String text) {
-        int end = REASONING_END
-                .matcher(text)
-                .results()
-                .mapToInt(MatchResult::end)
-                .max()
-                .orElse(0);
-        String after = text.substring(end).strip();
-        Matcher start = REASONING_START.matcher(text);
-        return after.isEmpty() && start.find()
-                ? text.substring(0, start.start()).strip()
-                : after;
+                && (!reply.equals(answer)
+                        || Stream.of(BLOCK, ANSWER_TAG)
+                                .anyMatch(mark -> mark.matcher(answer).find()));
+        return inJson(answer.strip())
+                .orElseGet(() -> isWrapped ? of(reply.isBlank() ? answer : reply) : answer.strip());
     }
 
     /** Returns the content of the last answer tag. The closing tag may be missing, because it was the stop string. */

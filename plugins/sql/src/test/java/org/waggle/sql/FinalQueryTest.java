@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.waggle.common.data.Reasoning;
 import org.waggle.executor.LinearTime;
 
 class FinalQueryTest {
@@ -33,7 +34,7 @@ class FinalQueryTest {
                 "I put it into <answer> tags:\n<answer>\nThe query is:\n```sql\n@\n```\n</answer>",
                 "<reasoning>\nSELECT 0 FROM u\n</reasoning>\n@",
                 "Try ```sql\nSELECT 0\n```</think> @",
-                "<answer>@</answer><think>Or <answer>SELECT 0</answer>?</think>",
+                "<answer>@</answer><reasoning>Or <answer>SELECT 0</answer>?</reasoning>",
                 "@;\n\nThis counts the orders from Oslo.",
                 "@\n\nThis counts the orders from Oslo",
                 "@\nThis counts the orders.",
@@ -64,7 +65,8 @@ class FinalQueryTest {
             })
     void theQueryIsFoundInAnyWrapping(String format) {
         for (String sql : QUERIES) {
-            assertThat(FinalQuery.of(format.replace("@", sql)).replaceFirst(";$", ""))
+            assertThat(FinalQuery.of(Reasoning.reply("", format.replace("@", sql)))
+                            .replaceFirst(";$", ""))
                     .isEqualTo(sql);
         }
     }
@@ -111,12 +113,15 @@ class FinalQueryTest {
                 .isEqualTo("SELECT \"a\"\nFROM t");
         assertThat(FinalQuery.of("```sql\nSELECT a FROM t\n```\nHere,\n```sql\nSELECT a\n```\npicks a."))
                 .isEqualTo("SELECT a FROM t");
-        assertThat(FinalQuery.of("<think>Perhaps\n```sql\nSELECT 1\n```\nor")).isEmpty();
+        assertThat(FinalQuery.exploratory("Well. <think>Perhaps <sql>SELECT 1</sql>"))
+                .isEmpty();
     }
 
     @Test
     void aReferenceIsUnwrappedOnlyIfItIsNoQuery() {
         assertThat(FinalQuery.ofReference("<answer>SELECT 1</answer>")).isEqualTo("SELECT 1");
+        assertThat(FinalQuery.ofReference("<|channel>thought SELECT 0<channel|>SELECT 1"))
+                .isEqualTo("SELECT 1");
         assertThat(FinalQuery.ofReference("SELECT '<sql>```'")).isEqualTo("SELECT '<sql>```'");
     }
 
