@@ -175,14 +175,11 @@ class SqlInputsIT {
     }
 
     @Test
-    void aRunOnSpidersLayoutWarnsOfAnEmptyReferenceAndResumesWithoutTheDatabases() throws IOException {
+    void aRunOnSpidersLayoutDropsAnEmptyReferenceAndResumesWithoutTheDatabases() throws IOException {
         Path run = folder.resolve("run");
 
         assertThat(out(onSpark("train", recipe(SPIDER), "--run=" + run)))
-                .contains(
-                        "2 to train on",
-                        "a snapshot of 2 SQLite files",
-                        "hint: 1 of 2 reference queries tried return nothing");
+                .contains("1 to train on", "a snapshot of 2 SQLite files", "its reference query returns nothing");
         RunFiles files = new RunFiles(run);
         List<String> rollouts = files.rollouts();
 
@@ -193,17 +190,11 @@ class SqlInputsIT {
     }
 
     @Test
-    void aReferenceThatFailsStopsANewRunUnlessFailedRewardsAreDropped() throws IOException {
+    void aRowWhoseReferenceFailsIsDropped() throws IOException {
         String recipe = recipe(SPIDER.replace("WHERE age > 99", "UNION SELECT 'Bo'"));
-        String limit = "--set=environment.limits.max-result-rows=1";
-        String run = "--run=" + folder.resolve("run");
-        Waggle.Outcome refused = onSpark("train", recipe, run, limit);
 
-        assertThat(refused.code()).isEqualTo(2);
-        assertThat(refused.out()).doesNotContain("step 1");
-        assertThat(refused.err()).contains("raise limits.max-result-rows", "failed-rewards: drop");
-        assertThat(out(onSpark("train", recipe, run, limit, "--set=phases.grpo.failed-rewards=drop")))
-                .contains("hint: 1 of 2 reference queries tried fail");
+        assertThat(out(onSpark("check", recipe, "--set=environment.limits.max-result-rows=1")))
+                .contains("1 to train on", "1 dropped as invalid", "raise limits.max-result-rows");
     }
 
     @Test
@@ -229,6 +220,7 @@ class SqlInputsIT {
                 IntStream.range(0, 300)
                         .mapToObj("CREATE TABLE t%d(some_column TEXT);"::formatted)
                         .collect(Collectors.joining()));
-        assertThat(out(onSpark("check", recipe(SPIDER)))).contains("so its episodes will fail");
+        assertThat(out(onSpark("check", recipe(SPIDER.replace("> 99", "> 2")))))
+                .contains("so its episodes will fail");
     }
 }

@@ -73,26 +73,7 @@ public interface TableReader extends Component {
          *
          * @param spark returns the first rows of a query on Spark, or throws a {@code RunException}
          */
-        void report(
-                List<Problem> problems,
-                Function<Request, List<List<Object>>> spark,
-                Consumer<String> lines,
-                Consumer<String> warnings);
-
-        /**
-         * Runs as many of the problems' reference queries as time allows at the start of a run.
-         *
-         * @param required the problems on which a failed reward would stop the run; they are tried first
-         */
-        Findings tried(List<Problem> required, List<Problem> all);
-
-        /**
-         * The result of checking the reference queries.
-         *
-         * @param failures describes the failing queries of required problems, if any
-         * @param warnings one sentence for each kind of reference query that harms training
-         */
-        record Findings(Optional<String> failures, List<String> warnings) {}
+        void report(List<Problem> problems, Function<Request, List<List<Object>>> spark, Consumer<String> lines);
 
         /**
          * A query for Spark. Its values are returned as JDK types, with lists for arrays and structs.

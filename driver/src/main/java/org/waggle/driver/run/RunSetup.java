@@ -21,7 +21,7 @@ import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.TemporaryData;
 import org.waggle.driver.dataset.incremental.DataIncrement;
-import org.waggle.driver.dataset.tables.ReferenceCheck;
+import org.waggle.driver.dataset.tables.TableSnapshots;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.observe.progress.RunWarnings;
 import org.waggle.driver.observe.progress.StrictWarnings;
@@ -74,7 +74,12 @@ public record RunSetup(
     public Optional<Created> of(Path root, DataIncrement increment, int minProblems) {
         ModelSpec model =
                 Models.ofNodes(recipe, HadoopSettings.storage(spark)).get(0).spec();
-        return of(root, folder -> Datasets.arrived(spark, recipe, model, folder.data(), increment, log), minProblems);
+        ToLongFunction<RunFolder> arrived = folder -> {
+            Recipe bound =
+                    new TableSnapshots(spark, folder.tables(), Optional.empty(), log.progressOnly()).bind(recipe);
+            return Datasets.arrived(spark, bound, model, folder.data(), increment, log);
+        };
+        return of(root, arrived, minProblems);
     }
 
     /** {@code data} writes the run's data before the recipe's datasets are opened, and counts the problems. */
@@ -122,7 +127,6 @@ public record RunSetup(
             warnings.forEach(warning -> LOG.warn(warning.line()));
             RunWarnings.begin(storage, folder, warnings);
             StrictWarnings.require(recipe.warnings(), RunWarnings.read(storage, folder));
-            ReferenceCheck.prepare(opened, storage, folder);
             checkLaterData(storage);
             RowCounts.of(spark, recipe, folder, Lengths.NONE, log);
             room(storage, folder).require();

@@ -23,7 +23,6 @@ import org.waggle.common.spi.RunEnd;
 import org.waggle.common.storage.JsonLinesLog;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.WarningKind;
-import org.waggle.driver.dataset.tables.ReferenceCheck;
 import org.waggle.driver.observe.LatestMetrics;
 import org.waggle.driver.observe.ResidentMemory;
 import org.waggle.driver.observe.metrics.CodeVersion;
@@ -297,9 +296,6 @@ public final class TrainingRun {
         String copies = RewardCheck.requireCopies(recipe, stored);
         console.note(begunAfter < 0 ? copies : "");
         Recipe opened = RunData.opened(spark, own, folder, console);
-        ReferenceCheck.warnings(opened, storage, folder).stream()
-                .map(WarningKind.REFERENCE_QUERIES::of)
-                .forEach(console::warn);
         return Session.open(spark, opened, models, stop, stateStorage, new RunCode(spark, recipe, stored))
                 .reusing(placement.reuse())
                 .withServers(folder);

@@ -3,6 +3,7 @@ package org.waggle.sql;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -92,6 +93,24 @@ record ExecutionMatch(
         }
     }
 
+    @Override
+    public boolean inspectsRows() {
+        return true;
+    }
+
+    @Override
+    public Optional<String> reasonToDrop(Problem problem) {
+        Database database = databases.of(problem);
+        String sql = reference(problem);
+        try {
+            return database.query(sql).isEmpty()
+                    ? Optional.of("its reference query returns nothing, as any wrong query may")
+                    : Optional.empty();
+        } catch (QueryException e) {
+            return Optional.of("its reference query fails: " + ReferenceFailure.reason(database, sql, e));
+        }
+    }
+
     private static String reference(Problem problem) {
         return FinalQuery.ofReference(problem.answerFor("sql-result"));
     }
@@ -103,17 +122,8 @@ record ExecutionMatch(
     }
 
     @Override
-    public void report(
-            List<Problem> problems,
-            Function<Request, List<List<Object>>> spark,
-            Consumer<String> lines,
-            Consumer<String> warnings) {
-        new ReferenceReport(databases).report(problems, tolerance, spark, lines, warnings);
-    }
-
-    @Override
-    public Findings tried(List<Problem> required, List<Problem> all) {
-        return new ReferenceReport(databases).findings(required, all);
+    public void report(List<Problem> problems, Function<Request, List<List<Object>>> spark, Consumer<String> lines) {
+        new ReferenceReport(databases).report(problems, tolerance, spark, lines);
     }
 
     @Override

@@ -1,6 +1,5 @@
 package org.waggle.sql;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -10,7 +9,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.waggle.common.data.Problem;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.spi.TableReader.ReferenceQueries.Findings;
 import org.waggle.common.spi.TableReader.ReferenceQueries.Request;
 import org.waggle.sql.database.Database;
 import org.waggle.sql.database.DuckDb;
@@ -30,9 +28,6 @@ final class ReferenceReport {
     /** Tolerance for comparisons with Spark, which rounds the quotients of decimals to six places. */
     private static final double SPARK_TOLERANCE = 1e-6;
 
-    /** Time budget for checking reference queries at the start of a run. */
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
-
     private final Databases databases;
     private final Set<String> seen = new HashSet<>();
     private final List<String> failing = new ArrayList<>();
@@ -50,15 +45,13 @@ final class ReferenceReport {
             List<Problem> problems,
             double tolerance,
             Function<Request, List<List<Object>>> spark,
-            Consumer<String> lines,
-            Consumer<String> warnings) {
+            Consumer<String> lines) {
         problems.forEach(this::run);
         lines.accept("reference queries: %,d distinct in %,d problems; %,d fail, %,d are empty"
                 .formatted(seen.size(), problems.size(), failing.size(), empty.size()));
         showExamples("fails", failing, lines);
         showExamples("empty", empty, lines);
         showExamples("tied", tied, lines);
-        hints("").forEach(warnings);
         if (databases instanceof Databases.Shared shared && shared.database() instanceof DuckDb duckDb) {
             RowMatch match = new RowMatch(Math.max(tolerance, SPARK_TOLERANCE));
             List<String> differing = comparable.stream()
@@ -68,42 +61,6 @@ final class ReferenceReport {
                     .formatted(differing.size(), comparable.size(), shapes.size()));
             showExamples("differs", differing, lines);
         }
-    }
-
-    /**
-     * Runs as many reference queries as the time budget allows, each once and the required problems first, and returns
-     * the failures and hints.
-     */
-    Findings findings(List<Problem> required, List<Problem> all) {
-        long start = System.nanoTime();
-        runForAWhile(required, start);
-        Optional<String> failures = hint(failing, "fail");
-        runForAWhile(all, start);
-        return new Findings(failures, hints("; waggle check lists them"));
-    }
-
-    private void runForAWhile(List<Problem> problems, long start) {
-        problems.stream()
-                .takeWhile(any -> System.nanoTime() - start < PATIENCE.toNanos())
-                .forEach(this::run);
-    }
-
-    private List<String> hints(String more) {
-        List<String> hints = new ArrayList<>();
-        hint(failing, "fail, so their problems cannot be scored: fix or remove them" + more)
-                .ifPresent(hints::add);
-        hint(empty, "return nothing, which rewards any query that finds nothing: remove those problems" + more)
-                .ifPresent(hints::add);
-        hint(tied, "have a LIMIT that chooses among tied rows, so any of those is accepted" + more)
-                .ifPresent(hints::add);
-        return hints;
-    }
-
-    private Optional<String> hint(List<String> found, String meaning) {
-        return found.stream()
-                .findFirst()
-                .map(first -> "%,d of %,d reference queries tried %s. The first is: %s"
-                        .formatted(found.size(), seen.size(), meaning, first));
     }
 
     private void run(Problem problem) {

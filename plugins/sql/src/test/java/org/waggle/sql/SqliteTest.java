@@ -225,43 +225,34 @@ class SqliteTest {
     }
 
     @Test
-    void aRunIsWarnedOfReferencesThatFailAreEmptyOrCutTies() {
-        List<Problem> problems = Stream.of(
-                        "SELECT name FROM singer",
-                        ENDLESS + "SELECT n FROM t",
-                        "SELECT max(id) FROM singer WHERE id > 9",
-                        "SELECT name FROM singer GROUP BY id ORDER BY count(*) DESC LIMIT 1")
-                .map(sql -> problem("concerts", sql))
-                .toList();
-
+    void rowsAreDroppedIfTheirReferenceFailsOrIsEmptyButNotIfItCutsTies() {
         ExecutionMatch reward = new ExecutionMatch(databases, 0, false, UnfinishedReasoning.ZERO);
 
-        assertThat(reward.tried(problems.subList(0, 1), problems).failures()).isEmpty();
-        assertThat(reward.tried(problems.subList(0, 2), problems).failures().orElseThrow())
-                .startsWith("1 of 2");
-        assertThat(reward.tried(problems.subList(0, 2), problems).warnings())
+        assertThat(Stream.of(
+                                "SELECT name FROM singer",
+                                ENDLESS + "SELECT n FROM t",
+                                "SELECT max(id) FROM singer WHERE id > 9",
+                                "SELECT name FROM singer GROUP BY id ORDER BY count(*) DESC LIMIT 1")
+                        .map(sql ->
+                                reward.reasonToDrop(problem("concerts", sql)).orElse("")))
                 .satisfiesExactly(
-                        line -> assertThat(line)
-                                .contains(
-                                        "1 of 4 reference queries tried fail",
-                                        "more than 100 rows; raise limits.max-result-rows"),
-                        line -> assertThat(line).contains("return nothing", "[concerts] SELECT max(id)"),
-                        line -> assertThat(line).contains("among tied rows"));
+                        reason -> assertThat(reason).isEmpty(),
+                        reason -> assertThat(reason).contains("more than 100 rows; raise limits.max-result-rows"),
+                        reason -> assertThat(reason).contains("returns nothing"),
+                        reason -> assertThat(reason).isEmpty());
     }
 
     @Test
-    void aReportKeepsItsWarningsApartFromItsLines() {
+    void aReportListsAnEmptyReferenceWithItsDatabase() {
         String sql = "SELECT name FROM singer WHERE id > 9";
         List<String> lines = new ArrayList<>();
-        List<String> warnings = new ArrayList<>();
 
         new ExecutionMatch(databases, 0, false, UnfinishedReasoning.ZERO)
-                .report(List.of(problem("concerts", sql)), request -> List.of(), lines::add, warnings::add);
+                .report(List.of(problem("concerts", sql)), request -> List.of(), lines::add);
 
-        String query = "[concerts] " + sql + " (no rows)";
         assertThat(lines)
                 .containsExactly(
-                        "reference queries: 1 distinct in 1 problems; 0 fail, 1 are empty", "  empty: " + query);
-        assertThat(warnings).singleElement().asString().startsWith("1 of 1").endsWith("The first is: " + query);
+                        "reference queries: 1 distinct in 1 problems; 0 fail, 1 are empty",
+                        "  empty: [concerts] " + sql + " (no rows)");
     }
 }
