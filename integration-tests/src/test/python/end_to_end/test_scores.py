@@ -47,30 +47,26 @@ def test_a_healthy_run_shows_its_best_and_worst_completion_once_and_passes_stric
     ]
 
 
-def test_removed_special_tokens_and_the_channels_that_they_silence_are_named(waggle, tmp_path):
-    model = save_reply_model(tmp_path / "model", TAGGED, special=TAGS)
+@pytest.mark.parametrize(("special", "stop"), [(TAGS, []), ((), ["</answer>"])])
+def test_rewards_get_tags_that_are_special_tokens_or_the_stop_string(waggle, tmp_path, special, stop):
+    model = save_reply_model(tmp_path / "model", TAGGED, special=special)
+    sampler = {"settings": {"max-tokens": 10, "stop": stop}}
 
-    printed, metrics, warnings = train(waggle, tmp_path, model, {"format": "format-tags", "right": "math"}, steps=3)
+    _, (line,), warnings = train(waggle, tmp_path, model, {"format": "format-tags", "right": "math"}, sampler=sampler)
 
-    removed = warnings["removed-special-tokens"]
-    assert (
-        "inside 16 of 16 completions before the rewards saw them: <think>, </think>, <answer>, </answer>;" in removed["message"]
-    )
-    assert (removed["step"], warnings["constant-reward"]["step"]) == (1, 3)
-    assert removed["message"] in metrics[0]["hints"]
-    assert f"hint: {removed['message']}" in printed
-    assert "hint: the reward format gave every completion 0 for 3 steps" in printed
+    assert line["reward/format"] == 1 > line["reward/right"] > 0
+    assert warnings == {}
 
 
-@pytest.mark.parametrize(("reward", "is_named"), [("format-tags", True), ("finished", False)])
-def test_a_stop_string_that_takes_a_closing_tag_from_a_reward_is_named(waggle, tmp_path, reward, is_named):
+def test_a_channel_that_pays_nothing_is_named(waggle, tmp_path):
     model = save_reply_model(tmp_path / "model", TAGGED)
-    sampler = {"settings": {"max-tokens": 10, "stop": ["</answer>"]}}
+    rewards = {"format": {"type": "format-tags", "tags": ["solution"]}, "right": "math"}
 
-    _, _, warnings = train(waggle, tmp_path, model, {"mine": reward}, sampler=sampler)
+    printed, metrics, warnings = train(waggle, tmp_path, model, rewards, steps=3)
 
-    assert ("closing-tag-cut" in warnings) == is_named
-    assert not is_named or "no completion scored above 0 on mine" in warnings["closing-tag-cut"]["message"]
+    assert warnings["constant-reward"]["step"] == 3
+    assert warnings["constant-reward"]["message"] in metrics[2]["hints"]
+    assert "hint: the reward format gave every completion 0 for 3 steps" in printed
 
 
 def test_a_truncated_completion_is_not_paid_for_its_last_number(waggle, tmp_path):

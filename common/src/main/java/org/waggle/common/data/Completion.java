@@ -13,8 +13,8 @@ import java.util.stream.Stream;
  *
  * @param sample index within its group, from 0
  * @param tokens token ids, including EOS if it was sampled, [tokens]
- * @param text decoded text without special tokens, cut before any stop string; the tokens are not cut, because the
- *     policy trains on them
+ * @param text decoded text without special tokens, cut before any stop string, although rewards get the tags among
+ *     both; the tokens are not cut, because the policy trains on them
  * @param trace per-token log-probabilities, entropies and loss mask
  * @param stop why it ended
  * @param origin where in a tree of samples it began
@@ -137,8 +137,12 @@ public record Completion(
 
     /** Returns a copy whose text is only its {@link Reasoning#reply}. The tokens are unchanged. */
     public Completion reply() {
-        String reply = Reasoning.reply(extra.getOrDefault(OPENED, ""), text);
-        return new Completion(sample, tokens, reply, trace, stop, origin, extra, attachments);
+        return withText(Reasoning.reply(extra.getOrDefault(OPENED, ""), text));
+    }
+
+    /** Returns a copy with another text. The tokens are unchanged. */
+    public Completion withText(String other) {
+        return new Completion(sample, tokens, other, trace, stop, origin, extra, attachments);
     }
 
     /** Returns whether it ends inside a reasoning block, which it or its prompt opened. */

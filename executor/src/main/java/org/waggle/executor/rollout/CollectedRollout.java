@@ -26,6 +26,7 @@ import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.prompt.ForcedText;
 import org.waggle.executor.rollout.sampler.ContinuousBatch;
 import org.waggle.executor.rollout.sampler.PlainSampler;
+import org.waggle.executor.rollout.sampler.RewardText;
 
 /** A rollout that collects its sampler's completions in memory. */
 public final class CollectedRollout implements Sampler.Rollout {
@@ -125,8 +126,8 @@ public final class CollectedRollout implements Sampler.Rollout {
     public double[] score(int request, List<Completion> candidates) {
         spent(request, "reward_calls", candidates.size());
         Group group = groups.get(request).with(candidates);
-        double[] rewards = scorer().score(model == null ? group : ReasoningTokens.noted(model, group))
-                .rewards();
+        Group read = model == null ? group : RewardText.of(model, ReasoningTokens.noted(model, group));
+        double[] rewards = scorer().score(read).rewards();
         double lowest = DoubleStream.of(rewards).filter(Double::isFinite).min().orElse(0);
         return DoubleStream.of(rewards)
                 .map(reward -> Double.isNaN(reward) ? lowest : reward)

@@ -22,6 +22,7 @@ import org.waggle.executor.model.policy.SlotPlanner;
 import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.prompt.Prompts;
 import org.waggle.executor.prompt.image.ProblemImages;
+import org.waggle.executor.rollout.sampler.RewardText;
 
 /**
  * Samples the groups of one lane, in a fixed order.
@@ -49,12 +50,10 @@ public record RolloutWorker(
 
     /** Samples the groups from a loaded policy, and returns them in request order. */
     public List<Group> run(OpenPolicy policy, long version, List<RolloutRequest> wanted) {
-        return sampling()
-                .run(
-                        policy.with(LogitRules.within(vocabulary)),
-                        version,
-                        ids(wanted),
-                        requests(policy.spec(), policy.prompts(), wanted));
+        List<Sampler.Request> requests = requests(policy.spec(), policy.prompts(), wanted);
+        return forRewards(
+                policy.spec(),
+                sampling().run(policy.with(LogitRules.within(vocabulary)), version, ids(wanted), requests));
     }
 
     /** Samples the groups from a generator, without loading the model's weights. */
@@ -63,7 +62,11 @@ public record RolloutWorker(
         if (requests.stream().map(Sampler.Request::problem).anyMatch(ProblemImages::any)) {
             throw RunException.input("Cannot send images to vLLM servers (set rollouts: local)");
         }
-        return sampling().run(model, generator, version, ids(wanted), requests);
+        return forRewards(model, sampling().run(model, generator, version, ids(wanted), requests));
+    }
+
+    private static List<Group> forRewards(ModelSpec model, List<Group> groups) {
+        return groups.stream().map(group -> RewardText.of(model, group)).toList();
     }
 
     private GroupSampling sampling() {

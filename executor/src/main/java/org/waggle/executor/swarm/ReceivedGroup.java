@@ -83,7 +83,7 @@ record ReceivedGroup(ModelSpec model, SamplingSettings settings, double lengthFa
     private static int[] tokens(Tokenizer tokenizer, SharedCompletion shared) throws RejectedException {
         int[] said = encoded(tokenizer, shared.text());
         RejectedException.unless(
-                tokenizer.decode(said).equals(shared.text()),
+                tokenizer.decodeTagged(said).equals(shared.text()),
                 Rejection.NOT_ENCODABLE,
                 "the text changes when tokenized and decoded");
         if (shared.stop() != StopReason.END_OF_SEQUENCE) {

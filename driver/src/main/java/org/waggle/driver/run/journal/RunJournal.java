@@ -154,7 +154,7 @@ public final class RunJournal implements Journal {
         stop.finish();
         started = System.nanoTime() - (long) (line.number(SECONDS).orElse(0) * NANOS);
         Unsaved state = new Unsaved(step, policies, checkpoints.states(checkpoint));
-        end(new Ending(state, Experience.Findings.NONE, new TreeMap<>(line.numbers()), checkpoint));
+        end(new Ending(state, List.of(), new TreeMap<>(line.numbers()), checkpoint));
     }
 
     /** Returns whether the listener or early stopping ended training at the latest step. */
@@ -225,14 +225,14 @@ public final class RunJournal implements Journal {
         private final Step step;
         private final Policies policies;
         private final ComponentStates states;
-        private final Experience.Findings findings;
+        private final List<String> findings;
         private final Map<String, Double> numbers;
         private final @Nullable Manifest postponed;
         private boolean evaluated;
         private boolean mustSave;
         private boolean written;
 
-        Ending(Unsaved state, Experience.Findings findings, Map<String, Double> numbers, @Nullable Manifest postponed) {
+        Ending(Unsaved state, List<String> findings, Map<String, Double> numbers, @Nullable Manifest postponed) {
             this.step = state.step();
             this.policies = state.policies();
             this.states = state.states();
@@ -315,7 +315,6 @@ public final class RunJournal implements Journal {
         void postpone() {
             numbers.put(SECONDS, secondsSince(started));
             log.append(line().toJson());
-            findings.warnings().forEach(warning -> console.record(warning, step.number()));
             RunJournal.this.save(new Unsaved(step, policies, states), Manifest::beforeEvaluation);
         }
 
@@ -366,9 +365,8 @@ public final class RunJournal implements Journal {
         return nodes.size() == 1 ? nodes.firstKey() : MetricsLine.MEAN;
     }
 
-    private void write(MetricsLine line, Experience.Findings findings, Consumer<String> logging) {
+    private void write(MetricsLine line, List<String> findings, Consumer<String> logging) {
         List<Warning> begun = new ArrayList<>(hints.next(line));
-        begun.addAll(findings.warnings());
         begun.addAll(trackers.drainWarnings());
         MetricsLine complete = line.withHints(begun.stream().map(Warning::text).toList());
         lines.add(complete);
@@ -376,7 +374,7 @@ public final class RunJournal implements Journal {
         trackers.show(complete);
         LatestMetrics.ofThisProcess().show(complete);
         display.show(complete);
-        findings.lines().forEach(display::printLine);
+        findings.forEach(display::printLine);
         begun.forEach(warning ->
                 display.printLine(console.record(warning, line.step()).line()));
     }

@@ -63,7 +63,7 @@ record TextSource(RunContext context, IntFunction<ItemMaker> maker) implements E
                 true,
                 ComponentStates.NONE,
                 Map.of(),
-                Experience.Findings.NONE,
+                List.of(),
                 () -> {});
     }
 

@@ -6,7 +6,6 @@ import java.util.SortedMap;
 import org.apache.spark.api.java.JavaRDD;
 import org.waggle.common.arrow.ArrowBatch;
 import org.waggle.common.data.GroupSummary;
-import org.waggle.common.warning.Warning;
 import org.waggle.driver.spark.Transfers;
 
 /**
@@ -21,7 +20,7 @@ import org.waggle.driver.spark.Transfers;
  * @param fresh whether any rollouts in it were sampled by the run's policies for this step; false for recorded ones
  * @param states the components' state for the next step
  * @param valueBiases the bias that a new critic gets before the first update, by node; the items already assume it
- * @param findings what to tell the user about the batch
+ * @param findings lines about the batch, to print after the step
  * @param source releases the upstream data when closed
  */
 public record Experience(
@@ -33,15 +32,9 @@ public record Experience(
         boolean fresh,
         ComponentStates states,
         Map<Integer, Float> valueBiases,
-        Findings findings,
+        List<String> findings,
         Source source)
         implements AutoCloseable {
-    /** Lines to print after the step, and warnings that the step's metrics cannot show. */
-    public record Findings(List<String> lines, List<Warning> warnings) {
-        /** Nothing to tell. */
-        public static final Findings NONE = new Findings(List.of(), List.of());
-    }
-
     /** A handle to the upstream data from which the items were built. */
     @FunctionalInterface
     public interface Source extends AutoCloseable {

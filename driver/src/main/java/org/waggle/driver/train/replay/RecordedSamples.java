@@ -27,6 +27,7 @@ import org.waggle.driver.spark.files.CountedParquet;
 import org.waggle.driver.train.store.RolloutTable;
 import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.policy.TokenizerCache;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /**
  * Recorded completions for a phase to replay, with their original tokens, log-probabilities and rewards. They are
@@ -150,8 +151,10 @@ public record RecordedSamples(String folder, long groups, double temperature) im
         boolean isKnown = Arrays.stream(tokens)
                 .allMatch(token -> token >= 0 && token < model.text().vocabulary());
         String text = longest.getString(0);
+        Tokenizer tokenizer = TokenizerCache.prompts(model).tokenizer();
         if (!isKnown
-                || !TokenizerCache.prompts(model).tokenizer().decode(tokens).startsWith(text)) {
+                || Stream.of(tokenizer.decode(tokens), tokenizer.decodeTagged(tokens))
+                        .noneMatch(decoded -> decoded.startsWith(text))) {
             throw RunException.input(
                     "Cannot train on recorded completions: run %s used a different tokenizer than model %s"
                             + " (use the same tokenizer, or train on the text with sft)",

@@ -41,7 +41,7 @@ public record ReinforcementSource(
         LearnStage learning = new LearnStage(context, step, states);
         List<ScoreWorker> judges = scoreWorkers(step, learning);
         Scored own = rollouts.draw(decisions, judges, policies);
-        Experience.Findings findings = Review.of(context, step, own);
+        List<String> findings = Review.of(context, step, own);
         Exchange.Round round = exchange.after(decisions, judges, own, policies);
         Scored annotated = withLogRatios(step, round.scored(), policies);
         Map<Integer, Float> biases = critics().initialBiases(step, annotated);

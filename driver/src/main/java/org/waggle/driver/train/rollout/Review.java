@@ -9,23 +9,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.spark.api.java.JavaRDD;
-import org.apache.spark.broadcast.Broadcast;
 import org.waggle.common.arrow.ScoredGroupCodec;
 import org.waggle.common.data.Attachment;
 import org.waggle.common.data.GroupId;
-import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.ScoredGroup;
-import org.waggle.common.warning.Warning;
 import org.waggle.driver.spark.Transfers;
-import org.waggle.driver.spark.state.NodeModels;
 import org.waggle.driver.train.context.RunContext;
-import org.waggle.driver.train.plan.Experience;
 import org.waggle.driver.train.plan.Step;
 import org.waggle.driver.train.stage.ScoreStage.Scored;
-import org.waggle.executor.model.policy.TokenizerCache;
-import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /** Looks at the scored completions of a phase's first step, in one pass over the cached groups. */
 public final class Review {
@@ -33,44 +25,27 @@ public final class Review {
 
     private record Sample(GroupId group, int sample, double reward) implements Serializable {}
 
-    /** What a group contributes: its examples, if it has any, and what was removed from its completions. */
-    private record Found(GroupId group, Map<Sample, ScoredExample> examples, List<List<String>> removed, CutTags cut)
-            implements Serializable {}
+    /** The examples that a group has, if any. */
+    private record Found(GroupId group, Map<Sample, ScoredExample> examples) implements Serializable {}
 
     /**
-     * Returns lines with the best and the worst completion, and warnings about removed tokens and tags. Returns
-     * nothing, and starts no job, in later steps, for recorded completions, for phases without rewards and for models
-     * that write no text.
+     * Returns lines with the best and the worst completion. Returns nothing, and starts no job, in later steps, for
+     * recorded completions, for phases without rewards and for models that write no text.
      */
-    public static Experience.Findings of(RunContext context, Step step, Scored scored) {
+    public static List<String> of(RunContext context, Step step, Scored scored) {
         boolean isText = context.specs().get(0).modality().mediaType().equals(Attachment.TEXT);
         if (step.inPhase() > 1 || step.phase().replays() || !step.phase().isRewarded() || !isText) {
-            return Experience.Findings.NONE;
+            return List.of();
         }
         List<Sample> shown = extremes(scored);
         context.describe(step.stage("score"));
-        List<Found> found = collect(
-                context.nodes(),
-                scored,
-                shown,
-                step.phase().sampling().map(SamplingSettings::stop).orElse(List.of()));
         Map<Sample, ScoredExample> examples = new HashMap<>();
-        found.forEach(group -> examples.putAll(group.examples()));
-        // A dataset's own completions reach the rewards as they are, without being decoded.
-        List<List<String>> removed = step.phase().sampling().isEmpty()
-                ? List.of()
-                : found.stream().flatMap(group -> group.removed().stream()).toList();
-        List<Warning> warnings = Stream.concat(
-                        RemovedTokens.warning(removed).stream(),
-                        CutTags.warning(found.stream().map(Found::cut).toList()).stream())
-                .toList();
-        return new Experience.Findings(
-                lines(
-                        step,
-                        shown.stream()
-                                .map(sample -> Objects.requireNonNull(examples.get(sample)))
-                                .toList()),
-                warnings);
+        collect(scored, shown).forEach(group -> examples.putAll(group.examples()));
+        return lines(
+                step,
+                shown.stream()
+                        .map(sample -> Objects.requireNonNull(examples.get(sample)))
+                        .toList());
     }
 
     /** Returns the first completion with the highest reward and the last with the lowest, or as many as there are. */
@@ -83,25 +58,22 @@ public final class Review {
         return ranked.size() < 2 ? ranked : List.of(ranked.get(0), ranked.get(ranked.size() - 1));
     }
 
-    private static List<Found> collect(
-            Broadcast<NodeModels> nodes, Scored scored, List<Sample> shown, List<String> stops) {
+    private static List<Found> collect(Scored scored, List<Sample> shown) {
         JavaRDD<Found> found = scored.batches()
                 .flatMap(batch -> ScoredGroupCodec.decode(batch).stream()
-                        .map(group -> examine(nodes.value(), group, shown, stops))
+                        .map(group -> examine(group, shown))
                         .iterator());
         return Transfers.collectSorted(found, Comparator.comparing(Found::group));
     }
 
-    private static Found examine(NodeModels nodes, ScoredGroup scored, List<Sample> shown, List<String> stops) {
+    private static Found examine(ScoredGroup scored, List<Sample> shown) {
         GroupId id = scored.group().id();
         Map<Sample, ScoredExample> examples = new HashMap<>();
         shown.stream()
                 .filter(sample -> sample.group().equals(id))
                 .forEach(sample -> examples.put(
                         sample, ScoredExample.of(scored, scored.group().place(sample.sample()))));
-        Tokenizer tokenizer =
-                TokenizerCache.prompts(nodes.specs().get(id.node())).tokenizer();
-        return new Found(id, examples, RemovedTokens.in(scored.group(), tokenizer), CutTags.in(scored, stops));
+        return new Found(id, examples);
     }
 
     private static List<String> lines(Step step, List<ScoredExample> examples) {

@@ -41,7 +41,7 @@ public final class SpecialTokens {
         return Optional.empty();
     }
 
-    boolean isBos(int token) {
+    private boolean isBos(int token) {
         return bos.equals(OptionalInt.of(token));
     }
 

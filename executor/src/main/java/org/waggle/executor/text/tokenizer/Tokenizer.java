@@ -64,6 +64,7 @@ public final class Tokenizer implements AutoCloseable {
     private final OptionalInt padding;
     private final ControlTokens controlTokens;
     private final SpecialTokens specialTokens;
+    private final SpecialTags tags;
     private final Optional<Harmony> harmony;
 
     private Tokenizer(
@@ -82,6 +83,7 @@ public final class Tokenizer implements AutoCloseable {
         this.endOfSequence = special.apply("eos_token");
         this.ends = ends;
         harmony.ifPresent(format -> ends.addAll(format.stops()));
+        this.tags = SpecialTags.of(controlTokens.special(), ids, ends);
         this.padding = special.apply("pad_token");
     }
 
@@ -281,14 +283,9 @@ public final class Tokenizer implements AutoCloseable {
         return text.toString();
     }
 
-    /** Returns the text of a token that {@link #decode} skips, unless it only begins, ends or pads a sequence. */
-    public Optional<String> skippedMarkup(int token) {
-        int[] alone = {token};
-        boolean isBoundary = ends(token) || specialTokens.isBos(token) || padding.equals(OptionalInt.of(token));
-        boolean isRead = harmony.filter(format -> format.ids().contains(token)).isPresent();
-        return isBoundary || isRead || !decode(alone).isEmpty()
-                ? Optional.empty()
-                : specialTokens.firstIn(decodeVerbatim(alone));
+    /** As {@link #decode}, but keeps the special tokens that are tags, such as {@code <answer>} and its end. */
+    public String decodeTagged(int[] tokens) {
+        return tags.areIn(tokens) ? decode(tags.kept(tokens), false) : decode(tokens);
     }
 
     private String decode(int[] tokens, boolean skipSpecial) {

@@ -96,11 +96,8 @@ class HarmonyTest {
     }
 
     @Test
-    void anAnswerAndACallEndATurnAndNoMarkerCountsAsRemoved() {
+    void anAnswerAndACallEndATurn() {
         assertThat(TOKENIZER.ends()).containsExactly(tokens("[call][return]"));
-        assertThat(NAMES)
-                .allMatch(name ->
-                        TOKENIZER.skippedMarkup(tokens("[" + name + "]")[0]).isEmpty());
     }
 
     @ParameterizedTest
