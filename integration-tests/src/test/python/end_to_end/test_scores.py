@@ -77,13 +77,13 @@ def test_a_truncated_completion_is_not_paid_for_its_last_number(waggle, tmp_path
     assert line["reward/right"] == line["reward/ended"] == 0
 
 
-def test_a_verifier_that_pays_for_truncated_completions_is_named(waggle, tmp_path):
+def test_a_truncated_completion_is_paid_for_an_answer_that_it_stated(waggle, tmp_path):
     model = save_reply_model(tmp_path / "model", [["Answer: 7.0", "Answer: 8.0"], [", as"], [" you see"]])
 
     _, (line,), warnings = train(waggle, tmp_path, model, {"right": "math"}, tokens=2)
 
     assert line["reward_truncated/right"] == line["reward/right"] > 0
-    assert f"right gave its full score to {16 * line['reward/right']:.0f} truncated" in warnings["rewarded-truncation"]["message"]
+    assert "rewarded-truncation" not in warnings
 
 
 @pytest.mark.parametrize(

@@ -74,26 +74,6 @@ class RewardHintsTest {
         assertThat(steps(hints, 6, scores(0, 0, 0.5))).isEmpty();
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "16, 0.25, 0.5, seed=1, 1",
-        "8, 0.125, 0.25, seed=1, 0",
-        "256, 0.03125, 0.1, seed=1, 0",
-        "256, 0.0625, 0.8, seed=1, 0",
-        "16, 0.25, 0.5, phases.rl.advantage=mask-truncated, 0",
-        "16, 0.25, 0.5, phases.rl.sampler.settings.min-tokens=8, 0"
-    })
-    void truncatedCompletionsAreReportedIfTheyTakeMuchOfTheCredit(
-            double count, double truncated, double credit, String setting, int warnings) {
-        Map<String, Double> numbers =
-                Map.of("completions/count", count, "reward_truncated/a", truncated, "reward/a", credit);
-
-        assertThat(steps(hints("math", setting), 1, numbers))
-                .hasSize(warnings)
-                .allMatch(warning -> warning.name().equals("rewarded-truncation")
-                        && warning.text().startsWith("the reward a gave its full score to 4 truncated completions"));
-    }
-
     private static Hints hints(String reward, String... overrides) {
         Recipe recipe = new RecipeReader(ShippedRecipe.REGISTRY, new ShippedRecipe("my.yaml"))
                 .read("my.yaml", RECIPE.formatted(reward), List.of(overrides));

@@ -74,9 +74,7 @@ public final class Hints {
         }
         return recipe.of(rl).rewards().entrySet().stream()
                 .filter(channel -> rl.composer().uses(channel.getKey()))
-                .flatMap(channel -> Stream.of(
-                        ConstantReward.of(rl, channel.getKey(), channel.getValue()),
-                        new RewardedTruncation(rl.name(), channel.getKey())));
+                .map(channel -> ConstantReward.of(rl, channel.getKey(), channel.getValue()));
     }
 
     private record Symptom(String node, String phase, Hint hint) {}

@@ -11,9 +11,9 @@ import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Verifier;
 
 /** Measures how often verifiers find the right answer in truncated completions. */
-public final class TruncatedCredit {
+final class TruncatedCredit {
     /** The prefix of the metrics, which a channel's name follows. */
-    public static final String PREFIX = "reward_truncated/";
+    private static final String PREFIX = "reward_truncated/";
 
     private TruncatedCredit() {}
 
@@ -21,7 +21,7 @@ public final class TruncatedCredit {
      * Returns, for each verifier that compares with the ground truth, the fraction of all completions that are
      * truncated, get its full score and have a positive reward. Fractions of 0 are omitted.
      */
-    public static Map<String, Double> metrics(Map<String, Reward> rewards, List<GroupSummary> batch) {
+    static Map<String, Double> metrics(Map<String, Reward> rewards, List<GroupSummary> batch) {
         Map<String, Double> metrics = new TreeMap<>();
         int drawn = batch.stream().mapToInt(group -> group.samples().size()).sum();
         rewards.forEach((name, reward) -> {
