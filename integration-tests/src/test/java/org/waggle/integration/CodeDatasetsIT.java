@@ -92,13 +92,16 @@ class CodeDatasetsIT {
     }
 
     @Test
-    void aTestedNameThatThePromptLacksIsReportedWithItsRows() throws IOException {
-        data.shown(published("kodcode.jsonl"), GRPO, CODE, "task.columns={prompt: question}");
+    void aTestedNameThatThePromptLacksIsAddedToIt() throws IOException {
+        assertThat(data.shown(published("kodcode.jsonl"), GRPO, CODE, "task.columns={prompt: question}"))
+                .contains("\\n\\nYour code must define `scale_value`.<|im_end|>");
+        assertThat(warnings()).isEmpty();
 
-        assertThat(warnings())
-                .singleElement()
-                .asString()
-                .contains("hidden-names", "such as 'scale_value'", "4 rows, first ", "kodcode.jsonl line 1");
+        String task = data.file(
+                "a.jsonl", "{'prompt': [{'role': 'user', 'content': 'Add.'}], 'tests': 'assert f(g()) == 1'}");
+        assertThat(data.shown(task, GRPO, CODE)).contains("Add.\\n\\nYour code must define `f` and `g`.<|im_end|>");
+        assertThatThrownBy(() -> data.shown(task, GRPO, CODE, "task.preprocessing=trl"))
+                .hasMessageContaining("a.jsonl line 1: its tests need the name 'f'");
     }
 
     @Test

@@ -154,7 +154,12 @@ public record CodeReward(
 
     @Override
     public List<String> requiredNames(Problem problem) {
-        return Tests.of(row(problem)).requiredNames();
+        try {
+            return Tests.of(row(problem)).requiredNames();
+        } catch (UnusableTests e) {
+            // The row will be dropped.
+            return List.of();
+        }
     }
 
     @Override

@@ -171,8 +171,12 @@ public record Consumers(
         return settings.mapToInt(SamplingSettings::maxTokens).max().orElse(0);
     }
 
+    OfSplit of(Split split) {
+        return split == Split.TRAIN ? train : heldOut;
+    }
+
     int sampledTokens(Split split) {
-        return (split == Split.TRAIN ? train : heldOut).sampledTokens();
+        return of(split).sampledTokens();
     }
 
     /** Returns which columns of a table have to be read. */

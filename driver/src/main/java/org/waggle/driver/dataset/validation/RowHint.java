@@ -35,10 +35,6 @@ enum RowHint {
             WarningKind.STRUCT_TOOL_ARGUMENTS,
             "tool call arguments are a struct, so all calls have the key order and number types of the table's"
                     + " schema, as in %s (to keep those of each call, store the arguments as JSON text)"),
-    HIDDEN_NAME(
-            WarningKind.HIDDEN_NAMES,
-            "the tests need a name that the prompt lacks, such as '%s', so a right reply may score 0 (add its"
-                    + " declaration to the prompt, as the role prompt_input in task.columns does)"),
     TRAINED_ANYWAY(WarningKind.INVALID_ROWS_TRAINED, "rows are trained as TRL trains them, despite this: %s"),
     REPEATED_EOS(
             WarningKind.REPEATED_EOS,

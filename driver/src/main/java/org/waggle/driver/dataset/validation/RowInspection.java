@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
@@ -59,18 +58,7 @@ record RowInspection(RowTask settings, RequiredColumns required, ModelSpec model
             inspectArguments(problem, found);
             flaw(problem).ifPresent(flaw -> found.put(RowHint.TRAINED_ANYWAY, flaw));
         }
-        required.consumers().train().inspecting(read).stream()
-                .flatMap(reward -> reward.requiredNames(read).stream())
-                .filter(name -> !isShown(name, problem))
-                .findFirst()
-                .ifPresent(name -> found.put(RowHint.HIDDEN_NAME, name));
         return found;
-    }
-
-    private boolean isShown(String name, Problem problem) {
-        // In the conversation's JSON, a name may follow the letter of an escaped line break.
-        Pattern word = Pattern.compile("(?U)(?:(?<!\\w)|(?<=\\\\[nt]))" + Pattern.quote(name) + "(?!\\w)");
-        return Stream.of(problem.prompt(), problem.chat().json(), system()).anyMatch(word.asPredicate());
     }
 
     /**
