@@ -108,11 +108,12 @@ class RowHintsIT {
     }
 
     @Test
-    void aSecondEosTokenIsReported() throws IOException {
-        String row = "{'prompt':'" + RENDERED + "','completion':'No<|im_end|>%s'}";
-        assertThat(shown(file("a.jsonl", row.formatted("\\n")), "sft"))
-                .contains("hint: a completion has whitespace after its final <|im_end|>");
-        assertThat(shown(file("b.jsonl", row.formatted("")), "sft")).doesNotContain("hint");
+    void whitespaceAfterEosCausesNoSecondOne() throws IOException {
+        String task = file("a.jsonl", "{'prompt':'" + RENDERED + "','completion':'No<|im_end|>\\n'}");
+
+        assertThat(shown(task, "sft")).endsWith("[[No<|im_end|>]]");
+        assertThat(shown(file("b.jsonl", "{'text':'No<|im_end|>\\n'}"), "sft")).endsWith("o<|im_end|>]]");
+        assertThat(shown(task, "sft", "task.preprocessing=trl")).endsWith("<|im_end|>\\n<|im_end|>]]");
     }
 
     @Test

@@ -9,7 +9,7 @@ import org.waggle.executor.prompt.image.ProblemImages;
 import org.waggle.executor.prompt.image.Vision;
 import org.waggle.executor.text.tokenizer.Tokenizer;
 
-/** Detects likely surprises in a model's input, such as special tokens in messages or a repeated EOS token. */
+/** Detects likely surprises in a model's input, such as special tokens in messages or a missing stop token. */
 public record PromptInspection(Prompts prompts) {
     /** Whether the chat template is applied to a problem. */
     public boolean usesTemplate(Problem problem) {
@@ -67,22 +67,6 @@ public record PromptInspection(Prompts prompts) {
         Vision vision = prompts.processor().vision();
         String token = prompts.tokenizer().decodeVerbatim(new int[] {vision.imageToken()});
         return text.replace(vision.placeholder(), "[image]").replace(token, "[image]");
-    }
-
-    /**
-     * Returns the EOS token if a plain-text completion ends in EOS followed by whitespace, which causes a second EOS to
-     * be appended.
-     */
-    public Optional<String> repeatedEos(Problem problem, Stream<String> completions) {
-        if (usesTemplate(problem) || prompts.isEncoder()) {
-            return Optional.empty();
-        }
-        Tokenizer tokenizer = prompts.tokenizer();
-        String eos = tokenizer.decodeVerbatim(new int[] {tokenizer.endOfSequence()});
-        return completions.anyMatch(
-                        text -> !text.endsWith(eos) && text.stripTrailing().endsWith(eos))
-                ? Optional.of(eos)
-                : Optional.empty();
     }
 
     /** Returns the token with which the template ends the assistant's turn, if that token does not stop generation. */

@@ -203,7 +203,7 @@ public final class Prompts {
             return reply(problem, text);
         }
         if (trains(problem, ReservedExtra.WHOLE_TEXT)) {
-            int[] document = ended(tokens(problem));
+            int[] document = EndOfText.afterTrained(tokenizer, tokens(problem));
             return List.of(
                     new Passage(Arrays.copyOf(document, 1), false),
                     new Passage(Arrays.copyOfRange(document, 1, document.length), true));
@@ -222,7 +222,7 @@ public final class Prompts {
     int[] whole(Problem problem, String text) {
         PromptImages images = images(problem);
         if (!isChat(problem)) {
-            return images.in(ended(standalone(images.expanded(problem.prompt() + text))));
+            return images.in(EndOfText.after(tokenizer, standalone(images.expanded(problem.prompt() + text))));
         }
         ObjectNode chat = chat(problem, ChatJson.completion(problem, text)).put(GENERATION, false);
         return images.in(Continuation.encode(tokenizer, images.expanded(render(chat))));
@@ -288,17 +288,8 @@ public final class Prompts {
 
     private List<Passage> plain(Problem problem, String text) {
         int[] completion = new ForcedText(this).opening(problem, text);
-        return List.of(new Passage(tokens(problem), false), new Passage(ended(completion), true));
-    }
-
-    /** Appends EOS unless it is there already. */
-    private int[] ended(int[] tokens) {
-        if (tokens.length > 0 && tokens[tokens.length - 1] == tokenizer.endOfSequence()) {
-            return tokens;
-        }
-        int[] ended = Arrays.copyOf(tokens, tokens.length + 1);
-        ended[tokens.length] = tokenizer.endOfSequence();
-        return ended;
+        return List.of(
+                new Passage(tokens(problem), false), new Passage(EndOfText.afterTrained(tokenizer, completion), true));
     }
 
     private static boolean trains(Problem problem, String part) {

@@ -35,11 +35,7 @@ enum RowHint {
             WarningKind.STRUCT_TOOL_ARGUMENTS,
             "tool call arguments are a struct, so all calls have the key order and number types of the table's"
                     + " schema, as in %s (to keep those of each call, store the arguments as JSON text)"),
-    TRAINED_ANYWAY(WarningKind.INVALID_ROWS_TRAINED, "rows are trained as TRL trains them, despite this: %s"),
-    REPEATED_EOS(
-            WarningKind.REPEATED_EOS,
-            "a completion has whitespace after its final %s, so that token is appended and trained a second time,"
-                    + " as in TRL (remove the whitespace)");
+    TRAINED_ANYWAY(WarningKind.INVALID_ROWS_TRAINED, "rows are trained as TRL trains them, despite this: %s");
 
     private final WarningKind kind;
     private final String text;

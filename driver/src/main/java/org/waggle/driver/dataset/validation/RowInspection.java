@@ -47,7 +47,6 @@ record RowInspection(RowTask settings, RequiredColumns required, ModelSpec model
                 prompts.controlToken(problem, Stream.concat(Stream.of(system()), trainedTexts(problem)));
         control.filter(any -> problem.extra().containsKey(ReservedExtra.UNESCAPED))
                 .ifPresent(token -> found.put(RowHint.CONTROL_TOKEN, token));
-        prompts.repeatedEos(problem, trainedTexts(problem)).ifPresent(token -> found.put(RowHint.REPEATED_EOS, token));
         if (prompts.isRendered(problem)) {
             unusedSetting().ifPresent(setting -> found.put(RowHint.SETTINGS_UNUSED, setting));
         } else if (prompts.usesTemplate(problem)) {
