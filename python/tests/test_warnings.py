@@ -230,14 +230,13 @@ def test_a_warning_during_training_is_stored_with_the_run(spark, tmp_path):
     assert "checkpoint-not-replaced" in names(trainer.warnings)
 
 
-def test_a_kto_script_is_told_the_field_that_balances_its_labels(spark, tmp_path):
-    rows = [{"prompt": f"{n} and one is", "completion": f" {n + 1}", "label": n == 0} for n in range(4)]
+def test_a_kto_script_trains_on_one_label_as_in_trl(spark, tmp_path):
+    rows = [{"prompt": f"{n} and one is", "completion": f" {n + 1}", "label": True} for n in range(4)]
     trainer = KTOTrainer(BASE, args=KTOConfig(tmp_path, **FAST), train_dataset=rows)
 
     trainer.train()
 
-    (message,) = [str(one) for one in trainer.warnings if one.name == "unbalanced-labels"]
-    assert "set desirable_weight to between 3.00 and 3.99" in message
+    assert "unbalanced-labels" in names(trainer.warnings)
 
 
 def test_a_trl_script_is_told_of_the_columns_that_have_no_effect(spark, tmp_path, capsys):

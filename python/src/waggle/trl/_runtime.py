@@ -77,7 +77,16 @@ REFUSED_ARGUMENTS = {
 }
 
 # These stop other runs. TRL trains on despite them, and so does a script that is not strict.
-TRAINED_BY_TRL = ("no-update", "repeated-prompts", "unknown-lora-targets", "unknown-roles")
+TRAINED_BY_TRL = (
+    "missing-stop-token",
+    "no-update",
+    "other-chat-template",
+    "repeated-prompts",
+    "template-omits-part",
+    "unbalanced-labels",
+    "unknown-lora-targets",
+    "unknown-roles",
+)
 
 
 def translate(plan: Plan) -> None:

@@ -127,7 +127,7 @@ def test_kto_has_trls_gradient(model, lora, chat, fields, models, tmp_path, monk
         given = {"model": load(models[model], lora), "train_dataset": rows, "eval_dataset": held_out}
         return script.trainer(library, "KTO", tmp_path, fields | more, **given)
 
-    ours = trainer(waggle.trl, LANES | {"allow_warnings": [*LANES["allow_warnings"], "unbalanced-labels"]})
+    ours = trainer(waggle.trl, LANES)
     ours.train()
     with intended("random-row-order"):
         keys = [row[_data.ROW_ORDER] for row in _data.prepare("kto", ours.args, rows, None).train.collect()]

@@ -470,6 +470,7 @@ objective.gaussian-kl.kl-coefficient: always
 objective.gaussian-kl.objective: always
 objective.hinge.beta: always
 objective.ipo.beta: always
+objective.kto.balanced: false
 objective.kto.beta: always
 objective.kto.desirable-weight: always
 objective.kto.kl-baseline: always

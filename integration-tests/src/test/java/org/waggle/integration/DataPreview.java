@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.code.CodePlugin;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.WarningsRecipe;
 import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.spi.Task;
@@ -108,6 +109,15 @@ final class DataPreview implements Log {
     /** Returns the warnings of the last call of {@link #shown}. */
     List<Warning> warnings() {
         return List.copyOf(warnings);
+    }
+
+    /** Returns the lines of those warnings that stop a new run. */
+    List<String> refusals() {
+        WarningsRecipe usual = new WarningsRecipe(false, List.of());
+        return warnings.stream()
+                .filter(warning -> usual.forbids(warning.name()))
+                .map(Warning::line)
+                .toList();
     }
 
     Path model() {

@@ -1,6 +1,7 @@
 package org.waggle.common.recipe.resolve;
 
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.waggle.common.message.Term;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.yaml.RecordReader;
@@ -45,6 +46,11 @@ record ImpliedDefaults(AutoValues recipe, SettingOverrides settings) {
         } else if (YamlPath.text(phase, "steps").equals(String.valueOf(PhaseRecipe.BY_PASSES))) {
             // The phase may have 10 steps or 100,000, and needs evaluations to choose its best checkpoint from.
             replaceDefault(phase, "evaluate-every", "0.1");
+        }
+        if (Stream.of("objective.desirable-weight", "objective.undesirable-weight")
+                .flatMap(key -> YamlPath.at(phase, key).stream())
+                .anyMatch(weight -> weight.origin().isStated())) {
+            replaceDefault(phase, "objective.balanced", "false");
         }
         // In transformers, the schedule with a warmup is constant_with_warmup.
         if (settings.of(Setting.SCHEDULE)

@@ -31,13 +31,13 @@ public final class LabelBalance implements Serializable {
         undesirable += later.undesirable;
     }
 
-    /** Returns what the phases' objectives say about these counts. */
+    /** Warns if a loss that weighs the labels against each other would get only one of them. */
     List<Warning> warnings(List<PhaseRecipe> phases) {
-        return Components.find(phases, UnpairedObjective.class).stream()
-                .filter(any -> desirable + undesirable > 0)
-                .flatMap(objective -> objective.imbalance(desirable, undesirable).stream())
-                .map(advice -> WarningKind.UNBALANCED_LABELS.of(
-                        "%,d rows are desirable and %,d undesirable, %s".formatted(desirable, undesirable, advice)))
-                .toList();
+        boolean isOneSided = (desirable == 0) != (undesirable == 0);
+        return isOneSided && !Components.find(phases, UnpairedObjective.class).isEmpty()
+                ? List.of(WarningKind.UNBALANCED_LABELS.of(
+                        "%,d rows are desirable and %,d undesirable (check the column of the labels, or add the other kind)"
+                                .formatted(desirable, undesirable)))
+                : List.of();
     }
 }

@@ -2,6 +2,7 @@ package org.waggle.driver.train.loop;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.apache.spark.api.java.JavaRDD;
 import org.waggle.common.recipe.OptimizerRecipe.Moments;
@@ -10,6 +11,7 @@ import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.spark.state.Policies;
 import org.waggle.driver.spark.state.WeightShard;
 import org.waggle.driver.train.context.RunContext;
+import org.waggle.driver.train.phase.LabelWeights;
 import org.waggle.driver.train.phase.Phase;
 import org.waggle.driver.train.phase.PhaseTasks;
 import org.waggle.driver.train.plan.ComponentStates;
@@ -31,6 +33,7 @@ public final class Phases {
     private final SampleStore store;
     private final Exchange exchange;
     private final Map<String, ExperienceSource> sources = new HashMap<>();
+    private final Map<String, PhaseRecipe> weighted = new HashMap<>();
     private ComponentStates states;
 
     /**
@@ -115,8 +118,16 @@ public final class Phases {
     }
 
     private ExperienceSource source(Step step) {
-        return sources.computeIfAbsent(
-                step.phase().name(),
-                name -> Phase.of(step.phase()).experience(tasks.of(step.phase()), store, exchange));
+        return sources.computeIfAbsent(step.phase().name(), name -> {
+            RunContext own = tasks.of(step.phase());
+            weighted.put(name, LabelWeights.applied(own.spark(), step.phase(), own.recipe().task()));
+            return Phase.of(step.phase()).experience(own, store, exchange);
+        });
+    }
+
+    /** Returns a step whose {@link #experience} has been collected, with the objective that suits its data. */
+    Step weighted(Step step) {
+        PhaseRecipe phase = Objects.requireNonNull(weighted.get(step.phase().name()));
+        return new Step(step.number(), phase, step.inPhase(), step.firstProblem(), step.passes());
     }
 }

@@ -25,7 +25,7 @@ public record TrainingLoop(Phases phases, Learner learner, Journal journal) {
             try (Experience experience = phases.experience(step, policies);
                     Lookahead next = phases.sampleAhead(step, policies)) {
                 for (int update = 0; update < experience.plan().updates(); update++) {
-                    Learner.Learned learned = learner.update(step, update, experience, policies);
+                    Learner.Learned learned = learner.update(phases.weighted(step), update, experience, policies);
                     policies = learned.policies();
                     journal.learned(learned);
                 }

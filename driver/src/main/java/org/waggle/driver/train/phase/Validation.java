@@ -62,7 +62,7 @@ public record Validation(RunContext context, PhaseRecipe phase, Task task) {
                         ownData.get(),
                         log.progressOnly())
                 : recipe.task();
-        return Optional.of(new Validation(context, phase, task));
+        return Optional.of(new Validation(context, LabelWeights.applied(context.spark(), phase, task), task));
     }
 
     /**

@@ -2,9 +2,8 @@ package org.waggle.executor.learn.objective;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
+import java.util.function.DoubleSupplier;
 import java.util.stream.IntStream;
 import org.waggle.common.data.BatchTotals;
 import org.waggle.common.data.Default;
@@ -12,7 +11,6 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.data.TrainingItem;
 import org.waggle.common.data.WeightedSums;
 import org.waggle.common.failure.Check;
-import org.waggle.common.message.Term;
 import org.waggle.common.spi.ItemLoss;
 import org.waggle.common.spi.ItemLoss.Derivatives;
 import org.waggle.common.spi.TokenArrays;
@@ -40,6 +38,10 @@ public record Kto(
 
         @Default("1") @Doc("Weight of the loss on undesirable completions, >= 0.")
         double undesirableWeight,
+
+        @Default("true")
+        @Doc("Whether the weights are scaled so that both labels of a dataset count equally; false if you set a weight.")
+        boolean balanced,
 
         @Default("true")
         @Doc(
@@ -84,20 +86,15 @@ public record Kto(
      * balanced, so the same factor is allowed in the other direction.
      */
     @Override
-    public Optional<String> imbalance(long desirable, long undesirable) {
-        if (desirable == 0 || undesirable == 0) {
-            return Optional.of(
-                    "so KTO learns from one kind alone (check the column of the labels, or add the other kind)");
+    public Kto forLabels(DoubleSupplier desirableShare) {
+        double share = balanced ? desirableShare.getAsDouble() : 0.5;
+        double rarer = Math.min(share, 1 - share);
+        if (rarer == 0 || 1 - rarer <= MOST_UNEVEN * rarer) {
+            return this;
         }
-        double even = undesirable * undesirableWeight / desirable;
-        boolean isBalanced = desirableWeight >= even / MOST_UNEVEN && desirableWeight <= even * MOST_UNEVEN;
-        return Optional.of(String.format(
-                        Locale.ROOT,
-                        "which the loss's weights do not balance (set %s to between %.3g and %.3g)",
-                        Term.KEY.of("objective.desirable-weight"),
-                        even,
-                        even * MOST_UNEVEN))
-                .filter(any -> !isBalanced);
+        // The mean weight of a row stays the same, and with it the scale of the loss.
+        return new Kto(
+                beta, desirableWeight / (2 * share), undesirableWeight / (2 - 2 * share), false, klBaseline, klBatchSize);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package org.waggle.executor.learn.objective;
 
 import java.util.Optional;
+import java.util.function.DoubleSupplier;
 import org.waggle.common.recipe.Components;
 import org.waggle.common.spi.Objective;
 
@@ -19,11 +20,12 @@ public interface UnpairedObjective extends Objective {
     boolean readsMismatched();
 
     /**
-     * Returns what is wrong with training on so many rows of each label, and what to do, as a clause that follows the
-     * counts; empty if nothing is.
+     * Returns the objective that trains on a dataset.
+     *
+     * @param desirableShare counts the share of its training rows that are desirable, in [0, 1]
      */
-    default Optional<String> imbalance(long desirable, long undesirable) {
-        return Optional.empty();
+    default UnpairedObjective forLabels(DoubleSupplier desirableShare) {
+        return this;
     }
 
     /** Returns the most sequences of an item, in a batch of {@code batchSize} labelled completions. */

@@ -9,13 +9,12 @@ import org.junit.jupiter.api.Test;
 import org.waggle.common.data.BatchTotals;
 import org.waggle.common.data.GroupId;
 import org.waggle.common.data.TrainingItem;
-import org.waggle.common.message.Term;
 import org.waggle.common.spi.ItemLoss;
 import org.waggle.common.spi.TokenArrays;
 import org.waggle.executor.Examples;
 
 class KtoTest {
-    private static final Kto KTO = new Kto(0.5, 2, 3, true, 2);
+    private static final Kto KTO = new Kto(0.5, 2, 3, false, true, 2);
     private static final TrainingItem ITEM = new TrainingItem(new GroupId(1, 0, 0), new int[0], List.of(), 1, 1);
     private static final BatchTotals TOTALS = new BatchTotals(1, 4, 2, 1);
 
@@ -62,17 +61,19 @@ class KtoTest {
 
     @Test
     void theEstimateNeedsTwoCompletions() {
-        assertThatThrownBy(() -> new Kto(0.1, 1, 1, true, 1))
+        assertThatThrownBy(() -> new Kto(0.1, 1, 1, false, true, 1))
                 .hasMessage(
                         "Invalid kl-batch-size: 1 (must be >= 2: the KL estimate gives each prompt another's completion)");
     }
 
     @Test
-    void unbalancedLabelsGetTheRangeOfWeightsThatTrlRecommends() {
-        assertThat(Term.plain(new Kto(0.1, 1, 1, true, 2).imbalance(4, 21).orElseThrow()))
-                .endsWith("(set objective.desirable-weight to between 5.25 and 6.98)");
-        assertThat(new Kto(0.1, 6, 1, true, 2).imbalance(4, 21)).isEmpty();
-        assertThat(new Kto(0.1, 1, 1, true, 2).imbalance(49, 51)).isEmpty();
-        assertThat(new Kto(0.1, 1, 1, true, 2).imbalance(5, 0).orElseThrow()).contains("one kind alone");
+    void bothLabelsCountEquallyUnlessTheyNearlyDoOrOneIsAbsent() {
+        Kto kto = new Kto(0.1, 1, 1, true, true, 2);
+
+        // Of 20 rows, 4 weigh 2.5 and 16 weigh 0.625, so each label has 10.
+        assertThat(kto.forLabels(() -> 0.2)).isEqualTo(new Kto(0.1, 2.5, 0.625, false, true, 2));
+        assertThat(List.of(0.0, 0.45, 0.55, 1.0))
+                .allMatch(share -> kto.forLabels(() -> share).equals(kto));
+        assertThat(KTO.forLabels(() -> 0.2)).isEqualTo(KTO);
     }
 }

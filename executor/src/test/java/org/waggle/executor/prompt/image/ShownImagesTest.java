@@ -225,7 +225,7 @@ class ShownImagesTest {
     @Test
     void aMismatchedCompletionKeepsTheImageOfItsPrompt() {
         OpenPolicy policy = policy();
-        Kto kto = new Kto(0.1, 1, 1, true, 3);
+        Kto kto = new Kto(0.1, 1, 1, false, true, 3);
 
         TrainingItem item =
                 items(new UnpairedWorker(TASK, SEED, 256, kto), policy).get(0);
