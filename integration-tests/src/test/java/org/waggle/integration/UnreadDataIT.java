@@ -372,19 +372,22 @@ class UnreadDataIT {
     }
 
     @Test
-    void tokenizedLinesAreReadAndTheirPaddingIsReportedWithoutInternalColumns() throws IOException {
+    void tokenizedLinesAreReadWithoutInternalColumnsAndTheirPaddingNeedsItsRole() throws IOException {
         String lines = rows("a.jsonl", "{'input_ids':[0,5#,60,2],'attention_mask':[0,1,1,1],'waggle_row_order':#}");
-        String columns = "task.columns={input_ids: input_ids, row_order: waggle_row_order}";
+        String columns = "task.columns={input_ids: input_ids%s}";
         data.asParquet("a.jsonl", "a.parquet");
         String table =
                 "{type: table, held-out: 0, sql: 'SELECT * FROM parquet.`%s`'}".formatted(folder.resolve("a.parquet"));
 
         for (String task : List.of(lines, table)) {
-            assertThat(data.shown(task, "sft", "task.preprocessing=trl", columns))
-                    .contains("4 to train on")
-                    .doesNotContain("waggle_");
-            assertThat(warning(WarningKind.UNAPPLIED_ATTENTION_MASK))
-                    .contains("'attention_mask' is not applied", "4 rows");
+            assertThat(data.shown(task, "sft", "task.preprocessing=trl", columns.formatted("")))
+                    .contains("4 to train on", "(4 tokens");
+            assertThat(data.refusals()).singleElement().asString().contains("'attention_mask' is not applied");
+
+            String roles = columns.formatted(", attention_mask: attention_mask, row_order: waggle_row_order");
+            assertThat(data.shown(task, "sft", "task.preprocessing=trl", roles))
+                    .contains("(3 tokens")
+                    .doesNotContain("waggle_", "hint");
         }
     }
 }

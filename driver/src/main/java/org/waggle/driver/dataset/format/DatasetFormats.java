@@ -92,7 +92,12 @@ public final class DatasetFormats {
 
     /** Names the masks too, since the masked tokens would be trained on without them. */
     private static String tokenColumns(Schema schema) {
-        return Stream.of(RowTask.INPUT_IDS, RowTask.TOKEN_LABELS, RowTask.COMPLETION_MASK, RowTask.ASSISTANT_MASKS)
+        return Stream.of(
+                        RowTask.INPUT_IDS,
+                        RowTask.TOKEN_LABELS,
+                        RowTask.ATTENTION_MASK,
+                        RowTask.COMPLETION_MASK,
+                        RowTask.ASSISTANT_MASKS)
                 .flatMap(role -> schema.find(role).map(column -> role + ": " + column).stream())
                 .collect(Collectors.joining(", ", "{", "}"));
     }

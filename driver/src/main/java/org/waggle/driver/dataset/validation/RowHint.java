@@ -22,7 +22,7 @@ enum RowHint {
             "already rendered prompts are used as they are, without %s (render them with it, or pass messages)"),
     ATTENTION_MASK(
             WarningKind.UNAPPLIED_ATTENTION_MASK,
-            "column '%s' is not applied, so the padding that it marks is part of the examples (store the rows without padding)"),
+            "column '%1$s' is not applied, so the padding that it marks is part of the examples (add %1$s: %1$s to task.columns)"),
     FINAL_TURN(
             WarningKind.FINAL_ASSISTANT_TURN,
             "the final assistant message in column '%s' is left out of the RL prompt (to continue it as a prefill, set"

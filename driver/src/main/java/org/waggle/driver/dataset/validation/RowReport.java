@@ -32,7 +32,7 @@ record RowReport(
         DataRules rules = DataRules.of(settings, required, model);
         Map<RowHint, String> texts = new EnumMap<>(RowHint.class);
         texts.putAll(rules.rowHints(problem, decoder));
-        if (settings.columns().containsKey(RowTask.INPUT_IDS) && (isPadded(row) || isPadded(preview))) {
+        if (lacksMask() && (isPadded(row) || isPadded(preview))) {
             texts.put(RowHint.ATTENTION_MASK, RowTask.ATTENTION_MASK);
         }
         texts.replaceAll((hint, detail) -> hint.text(detail, model.name()));
@@ -57,6 +57,13 @@ record RowReport(
             PromptInspection prompts = new PromptInspection(TokenizerCache.prompts(model));
             new RowSurvey(settings, prompts, conversions(), encoder).inspect(row, problem, survey.findings(), place);
         }
+    }
+
+    /** TRL applies no mask, and {@code waggle.trl} tells what that means for a script. */
+    private boolean lacksMask() {
+        return settings.columns().containsKey(RowTask.INPUT_IDS)
+                && !settings.columns().containsKey(RowTask.ATTENTION_MASK)
+                && !settings.hasTrainersColumns();
     }
 
     /** Looks at text, since the preview of a long list is cut off. */

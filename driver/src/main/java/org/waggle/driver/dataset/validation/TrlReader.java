@@ -82,7 +82,7 @@ public record TrlReader(RowTask settings, Preprocessing.Trl rules, RequiredColum
             return List.of();
         }
         if (row.isTokenized()) {
-            return List.of(tokenized(json));
+            return List.of(attended(json, tokenized(json)));
         }
         if (has(COLLATED)) {
             return List.of(collated(json, tokens.whole(row.prompt(), completion), tokens.prompts()));
@@ -153,6 +153,13 @@ public record TrlReader(RowTask settings, Preprocessing.Trl rules, RequiredColum
         int[] completion = perToken(json, RowTask.COMPLETION_MASK, ids.length);
         int[] assistant = perToken(json, RowTask.ASSISTANT_MASKS, ids.length);
         return MaskedTokens.of(ids, i -> assistant[i] != 0 && (completion[i] != 0 || !rules.completionOnlyLoss()));
+    }
+
+    /** Removes the padding. */
+    private MaskedTokens attended(JsonNode json, MaskedTokens padded) throws BadRow {
+        int[] mask = perToken(json, RowTask.ATTENTION_MASK, padded.length());
+        int[] kept = IntStream.range(0, mask.length).filter(i -> mask[i] != 0).toArray();
+        return MaskedTokens.of(IntStream.of(kept).map(i -> padded.ids()[i]).toArray(), i -> padded.mask()[kept[i]]);
     }
 
     /** Returns a role's per-token integers, [tokens]; all 1 if no column has the role. */
