@@ -151,7 +151,7 @@ def test_training_on_a_cluster_passes_the_arguments_of_grpo_trainer(waggle, poli
     for sample, row, values in zip(samples, rows, expected, strict=True):
         assert math.isnan(sample["rewards"]["math"]) == (row["answer"] is None)
         assert sample["reward"] == sum(value for value in [*values, sample["rewards"]["math"]] if not math.isnan(value))
-    assert "the reward math is skipped on rows without an answer" in output
+    assert "math scores " in output
     metrics = from_jsonl((run / "metrics.jsonl").read_text())
     assert [(line["progress"], line["logged/loss"]) for line in metrics] == [(0, 7), (0.5, 7)]
     assert metrics[1]["eval/test/progress"] == 1
@@ -173,7 +173,8 @@ def test_a_run_resumes_without_its_files_and_only_scoring_loads_the_code(waggle,
         "math": "math",
     }
     recipe = write_recipe(tmp_path, policy, pa.table({"messages": PROMPTS}), channels)
-    assert "the reward math is skipped on all rows" in waggle("train", recipe, "--run", run, *SPARK)
+    printed = waggle("train", recipe, "--run", run, "--allow-warnings=reward-skipped", *SPARK)
+    assert "the reward math is skipped on all rows" in printed
     last = run / "checkpoints" / "step-000002"
     weights = (last / "policy" / "model.safetensors").read_bytes()
     waggle("report", run)

@@ -187,7 +187,7 @@ class CodeDatasetsIT {
         assertThatThrownBy(() -> data.shown(task, GRPO, MIXED))
                 .hasMessageContaining("a.jsonl line 2: none of the rewards code, math applies");
         assertThat(data.shown(task, GRPO, MIXED, "task.invalid=drop")).contains("1 dropped as invalid (1: none of");
-        assertThat(warnings()).anyMatch(line -> line.contains("the reward code is skipped on all rows"));
+        assertThat(data.refusals()).anyMatch(line -> line.contains("the reward code is skipped on all rows"));
     }
 
     @Test

@@ -21,6 +21,7 @@ import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.run.resolve.RunResolutionContext;
 import org.waggle.driver.train.phase.PhaseExamples;
 import org.waggle.driver.train.phase.PhasePlugin;
+import org.waggle.driver.train.phase.QueryChats;
 import org.waggle.executor.BuiltinPlugin;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.Models;
@@ -80,6 +81,7 @@ final class DataPreview implements Log {
         String snapshot = Files.createTempDirectory(folder, "snapshot").toString();
         Recipe read = Datasets.opened(spark, recipe, opened.get(0).spec(), storage.qualified(snapshot), this);
         this.read = Optional.of(read.task());
+        QueryChats.warnings(read).forEach(this::warn);
         PhaseExamples.of(read, read.phases().get(0), opened.get(0).spec(), read.task(), Optional.empty())
                 .orElseThrow()
                 .show(this);

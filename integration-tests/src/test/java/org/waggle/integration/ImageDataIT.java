@@ -138,7 +138,10 @@ class ImageDataIT {
         assertThat(checked("")).doesNotContain("trains on empty prompts", "is not read");
 
         model = DIGITS;
-        assertThat(checked("")).contains("trains on empty prompts", "; 2 rows", "metadata.json is not read");
+        Waggle.Outcome refused = check("");
+        assertThat(refused.err()).contains("Cannot start the run", "trains on empty prompts", "; 2 rows");
+        assertThat(refused.out() + refused.err()).contains("metadata.json is not read");
+        assertThat(checked("columns: {prompt: '', completion: image}")).doesNotContain("trains on empty prompts");
     }
 
     @Test

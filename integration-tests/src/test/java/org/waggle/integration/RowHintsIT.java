@@ -100,6 +100,38 @@ class RowHintsIT {
     }
 
     @Test
+    void promptsOfAnotherTemplateAreRefusedUnlessTheyAreRare() throws IOException {
+        String foreign = "{'prompt':'[INST] Hi [/INST]'}";
+        String usual = "{'prompt':'Hi'}\n";
+
+        shown(file("a.jsonl", usual.repeat(18) + foreign), GRPO);
+        assertThat(data.refusals()).singleElement().asString().contains("starts with [INST]", "line 19");
+        assertThat(shown(file("b.jsonl", usual.repeat(19) + foreign), GRPO)).doesNotContain("hint");
+    }
+
+    @Test
+    void aSystemMessageThatTheTemplateOmitsIsRefused() throws IOException {
+        String template = CHATML.replace("m in messages", "m in messages if m.role != 'system'");
+        Files.writeString(data.model().resolve("chat_template.jinja"), template);
+
+        shown(file("a.jsonl", CHAT), "sft", "models.policy.prompts={type: chat, system: Brief}");
+
+        assertThat(data.refusals()).singleElement().asString().contains("leaves out a system message");
+    }
+
+    @Test
+    void aQueryThatLosesConversationsIsRefusedBeforeAnyRollout() throws IOException {
+        String query = GRPO + ", {type: sft, task: {type: query, sql: 'SELECT prompt, %scompletion FROM rollouts'}}";
+        String system = file("a.jsonl", "{'prompt':[{'role':'system','content':'Brief'}," + USER + "]}");
+
+        shown(system, query.formatted(""));
+        assertThat(data.refusals()).singleElement().asString().contains("phase sft selects prompt without chat");
+        assertThat(shown(system, query.formatted("chat, "))).doesNotContain("hint");
+        assertThat(shown(file("b.jsonl", "{'prompt':[" + USER + "]}"), query.formatted("")))
+                .doesNotContain("hint");
+    }
+
+    @Test
     void listsOfAnswersAndCompletionsAreReported() throws IOException {
         String task = file("a.jsonl", "{'question':'Hi','answer':['Ho','Hey']}");
         assertThat(shown(task, "sft, " + GRPO, "rewards.r=exact-match")).contains("read as one text: column 'answer'");
@@ -141,9 +173,23 @@ class RowHintsIT {
     }
 
     @Test
-    void aTemplateThatEndsNoTurnGetsTheSameHint() throws IOException {
+    void aTemplateThatEndsNoTurnIsRefused() throws IOException {
         Files.writeString(data.model().resolve("chat_template.jinja"), CHATML.replace("<|im_end|>", "."));
-        assertThat(shown(file("a.jsonl", CHAT), "sft")).contains("hint: no stop token", "end each assistant turn");
+        shown(file("a.jsonl", CHAT), "sft");
+
+        assertThat(data.refusals()).singleElement().asString().contains("no stop token", "end each assistant turn");
+    }
+
+    @Test
+    void chunksOfTokensNeedAStopTokenOnlyInSomeRows() throws IOException {
+        String[] keys = {"task.preprocessing=trl", "task.columns={input_ids: input_ids}"};
+        String chunks = "{'input_ids':[50,60]}\n".repeat(9);
+        shown(file("a.jsonl", chunks), "sft", keys);
+        assertThat(data.refusals()).singleElement().asString().contains("end each row with the EOS token");
+
+        int eos = Tokenizer.of(data.opened().get(0).spec().files()).endOfSequence();
+        shown(file("b.jsonl", chunks + "{'input_ids':[50,%d]}".formatted(eos)), "sft", keys);
+        assertThat(data.refusals()).isEmpty();
     }
 
     @Test

@@ -26,6 +26,7 @@ import org.waggle.driver.table.TableModel;
 class SearchIT {
     private static final String LETTER = "{type: regex, pattern: '[a-m]', extent: part}";
     private static final String SETTINGS = "settings: {max-tokens: 6}";
+    private static final String BIASED = "--allow-warnings=guided-sampling";
 
     private final VllmRuns runs;
 
@@ -41,7 +42,7 @@ class SearchIT {
     void oneParticleTrainsTheSameBitsAsPlainSampling() throws IOException {
         RunFiles plain = runs.trained("plain", sampler("type: plain"));
 
-        RunFiles steered = runs.trained("steered", sampler("type: fk-steering, particles: 1"));
+        RunFiles steered = runs.trained("steered", sampler("type: fk-steering, particles: 1"), BIASED);
 
         assertThat(VllmRuns.weights(steered, 3)).hasSameBinaryContentAs(VllmRuns.weights(plain, 3));
         for (String column : List.of("logp_sampled", "logp_policy", "entropy")) {
@@ -53,6 +54,7 @@ class SearchIT {
     void aSearchFollowsItsOwnChannelAndResumesBitwise() throws IOException {
         String[] options = {
             VllmRuns.LORA,
+            BIASED,
             "--set=task.held-out=0.25",
             "--set=rewards={main: random, guide: {type: regex, pattern: '^ ', extent: part}}",
             "--set=phases.rl.composer={weights: {main: 1, guide: 0}}",
@@ -81,6 +83,7 @@ class SearchIT {
         type: fk-steering, particles: 65          | it decodes 65 sequences at once (must be at most the 64 slots
         type: label-beams, labels: [a], beams: 4  | it returns at most 1 completions of a prompt, but 2 are requested
         type: best-of-n, channel: nobody          | channel nobody (must be one of the rewards [random])
+        type: best-of-n                           | the policy gradient of phase rl is biased
         type: labels, labels: [a, b, a]           | (must be distinct and not empty
         """)
     void checkRefusesASamplerThatDoesNotFit(String keys, String message) {
@@ -88,6 +91,14 @@ class SearchIT {
 
         assertThat(outcome.code()).isEqualTo(2);
         assertThat(outcome.err()).contains(message).doesNotContain("\tat ");
+    }
+
+    @Test
+    void aPolicyGradientOnLabelsNeedsNoPermission() {
+        Waggle.Outcome outcome =
+                Waggle.spark(SharedSpark.MASTER, "check", runs.recipe(), sampler("type: label-beams, labels: [a, b]"));
+
+        assertThat(outcome.code()).as(outcome.err()).isZero();
     }
 
     @Test

@@ -144,7 +144,10 @@ public interface Sampler extends Component {
         return Integer.MAX_VALUE;
     }
 
-    /** Returns true if it selects or steers completions, so that they do not follow the policy's distribution. */
+    /**
+     * Returns true if it selects or steers completions by their merit, which biases a policy gradient. Restricting them
+     * to valid ones does not count.
+     */
     default boolean isGuided() {
         return false;
     }

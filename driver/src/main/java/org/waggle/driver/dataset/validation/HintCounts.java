@@ -19,6 +19,7 @@ public final class HintCounts implements Serializable {
     private static final long serialVersionUID = 1;
 
     private final Map<RowHint, Count> counts = new EnumMap<>(RowHint.class);
+    private long inspected;
 
     /**
      * The number of rows that trigger one hint.
@@ -36,20 +37,25 @@ public final class HintCounts implements Serializable {
     }
 
     void add(Map<RowHint, String> hints, Supplier<Row> example) {
+        inspected++;
         hints.forEach((hint, text) -> counts.compute(
                 hint, (key, count) -> count == null ? new Count(hint, 1, text, example.get()) : count.plus(1)));
     }
 
     /** Adds the counts of later rows. */
     void addAll(HintCounts later) {
+        inspected += later.inspected;
         later.counts.forEach((hint, count) -> counts.merge(hint, count, (first, next) -> first.plus(next.rows())));
     }
 
     boolean isEmpty() {
-        return counts.isEmpty();
+        return inspected == 0;
     }
 
     List<Warning> warnings(Function<Row, String> locations) {
-        return counts.values().stream().map(count -> count.warning(locations)).toList();
+        return counts.values().stream()
+                .filter(count -> count.hint().isUnusual(count.rows(), inspected))
+                .map(count -> count.warning(locations))
+                .toList();
     }
 }

@@ -9,6 +9,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Task;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
+import org.waggle.driver.dataset.imagefolder.ImageColumns;
 import org.waggle.driver.dataset.reader.RowDecoder;
 import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.driver.dataset.source.DataOrigin;
@@ -95,6 +96,10 @@ record MediaDataRules(RowTask settings, RequiredColumns required, ModelSpec mode
 
     @Override
     public Map<RowHint, String> rowHints(Problem problem, RowDecoder decoder) {
-        return shape.readsPrompts() && problem.prompt().isBlank() ? Map.of(RowHint.EMPTY_PROMPT, "") : Map.of();
+        boolean isMeant = settings.hasConfirmedColumns()
+                && ImageColumns.NO_PROMPT.equals(settings.columns().get(RowTask.PROMPT));
+        return shape.readsPrompts() && problem.prompt().isBlank() && !isMeant
+                ? Map.of(RowHint.EMPTY_PROMPT, "")
+                : Map.of();
     }
 }

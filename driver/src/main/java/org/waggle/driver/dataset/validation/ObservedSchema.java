@@ -101,7 +101,7 @@ public record ObservedSchema(
         PartitionSurvey survey = survey(settings);
         List<Warning> warnings = unread(survey, settings, consumers, locations);
         survey.prompts().warning().ifPresent(warnings::add);
-        warnings.addAll(survey.rewards().warnings(settings, consumers.train().rewards()));
+        warnings.addAll(survey.rewards().warnings(consumers.train().rewards()));
         warnings.addAll(survey.labels().warnings(consumers.phases()));
         warnings.addAll(survey.hints().warnings(locations));
         return warnings;

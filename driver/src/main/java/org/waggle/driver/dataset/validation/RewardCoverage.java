@@ -3,7 +3,6 @@ package org.waggle.driver.dataset.validation;
 import java.io.Serializable;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -12,7 +11,6 @@ import org.waggle.common.spi.Reward;
 import org.waggle.common.warning.Warning;
 import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.dataset.schema.Quote;
-import org.waggle.executor.prompt.task.RowTask;
 import org.waggle.executor.score.OwnRowsOnly;
 
 /** Counts the rows of a mixed dataset that each reward scores. */
@@ -46,16 +44,12 @@ public final class RewardCoverage implements Serializable {
                         .collect(Collectors.joining(", ", "rewards: ", "")));
     }
 
-    /** Warns of rewards that score nothing. If the answer is what no row has, the run's preflight says so. */
-    List<Warning> warnings(RowTask settings, Map<String, Reward> rewards) {
+    /** Warns of rewards that score nothing. */
+    List<Warning> warnings(Map<String, Reward> rewards) {
         return rewards.entrySet().stream()
                 .filter(reward -> rows > 0 && scored.getOrDefault(reward.getKey(), 0L) == 0)
-                .filter(reward -> settings.columns().containsKey(RowTask.ANSWER)
-                        || !OwnRowsOnly.unwrapped(reward.getValue())
-                                .neededColumns(Set.of())
-                                .contains(RowTask.ANSWER))
                 .map(reward -> WarningKind.REWARD_SKIPPED.of(
-                        "the reward %s is skipped on all rows: none has what it checks (name that column in task.columns, or remove the reward)"
+                        "the reward %s is skipped on all rows: none has what it checks (give that column the role answer or tests in task.columns, or remove the reward)"
                                 .formatted(reward.getKey())))
                 .toList();
     }

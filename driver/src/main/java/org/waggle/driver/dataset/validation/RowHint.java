@@ -7,8 +7,8 @@ import org.waggle.common.warning.WarningKind;
 enum RowHint {
     EMPTY_PROMPT(
             WarningKind.EMPTY_IMAGE_PROMPTS,
-            "the model is conditioned on text but trains on empty prompts (if the data have captions, see the skipped"
-                    + " files and unused columns above)"),
+            "the model is conditioned on text but trains on empty prompts (put each caption in NAME.txt beside its image,"
+                    + " or name their column as the prompt in task.columns)"),
     CONTROL_TOKEN(
             WarningKind.CONTROL_TOKENS,
             "control tokens inside message text, such as %s, are read as the structure of the conversation"
@@ -43,6 +43,11 @@ enum RowHint {
     RowHint(WarningKind kind, String text) {
         this.kind = kind;
         this.text = text;
+    }
+
+    /** Published datasets have a few images without a caption, and a few users who paste a rendered chat. */
+    boolean isUnusual(long rows, long all) {
+        return (this != EMPTY_PROMPT && this != OTHER_TEMPLATE) || rows * 20 > all;
     }
 
     WarningKind kind() {

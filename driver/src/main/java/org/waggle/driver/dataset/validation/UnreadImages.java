@@ -39,7 +39,7 @@ record UnreadImages(RowTask settings, boolean readsImages) {
         return column(schema)
                 .filter(column -> readsImages)
                 .map(column -> WarningKind.UNREAD_IMAGES.of(
-                        "the model reads images, but does not see column '%1$s' (add %2$s: %1$s to task.columns; web addresses are not downloaded)"
+                        "the model reads images, but does not see column '%1$s' (add %2$s: %1$s to task.columns, or remove the column; web addresses are not downloaded)"
                                 .formatted(column, RowTask.IMAGES)))
                 .stream()
                 .toList();

@@ -24,7 +24,7 @@ public final class GuidedTraining {
                 .toList();
         return names.isEmpty()
                 ? ""
-                : "the policy gradient of phase %s is biased: its sampler selects or steers completions, and no importance ratio corrects for that"
+                : "the policy gradient of phase %s is biased: its sampler selects or steers completions, and no importance ratio corrects for that (use the sampler plain, or the method raft)"
                         .formatted(String.join(", ", names));
     }
 }

@@ -6,6 +6,7 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.warning.Log;
 import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.report.health.GuidedTraining;
+import org.waggle.driver.train.phase.QueryChats;
 import org.waggle.driver.train.phase.Validation;
 import org.waggle.driver.train.stage.heldout.EvaluationStage;
 import org.waggle.executor.model.Model;
@@ -17,9 +18,7 @@ public final class RecipeWarnings {
     /** Reports on a recipe whose dataset is open, given the models of its nodes. */
     public static void report(Recipe opened, List<Model> models, Log log) {
         WarningKind.GUIDED_SAMPLING.ifAny(GuidedTraining.hint(opened)).ifPresent(log::warn);
-        SkippedRewards.hints(opened).stream()
-                .map(WarningKind.REWARD_SKIPPED::of)
-                .forEach(log::warn);
+        QueryChats.warnings(opened).forEach(log::warn);
         Stream.of(TemplateDateHint.message(opened, models), EvaluationStage.fewer(opened), Validation.hint(opened))
                 .forEach(log::note);
     }

@@ -43,6 +43,7 @@ import org.waggle.executor.score.OwnRowsOnly;
 import org.waggle.executor.score.reward.math.MathAnswer;
 import org.waggle.executor.score.reward.math.MathText;
 import org.waggle.executor.text.tokenizer.LengthLimit;
+import org.waggle.executor.text.tokenizer.ReservedExtra;
 import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /**
@@ -158,9 +159,10 @@ public record PhaseExamples(
     }
 
     private List<Warning> warnings(Prompts prompts, Problem first) {
+        boolean areAlike = first.chat().isEmpty() && !first.extra().containsKey(ReservedExtra.TOKENS);
         List<Problem> probed = Stream.concat(
                         Stream.of(first),
-                        indices(first.chat().isEmpty() || opensEpisodes() ? 1 : PROBED)
+                        indices(areAlike || opensEpisodes() ? 1 : PROBED)
                                 .skip(1)
                                 .map(this::problem))
                 .toList();
@@ -183,23 +185,20 @@ public record PhaseExamples(
             return remedy.filter(any -> phase.sampling().isPresent());
         }
         Tokenizer tokenizer = inspection.prompts().tokenizer();
-        long endless = IntStream.range(0, probed.size())
+        List<List<ExampleSequence>> whole = IntStream.range(0, probed.size())
                 // The data summary counts the rows that lose their end to truncation.
                 .filter(index -> remedy.isPresent() || !isTruncated(index, probed.get(index)))
-                .filter(index ->
-                        example(index, probed.get(index)).stream().anyMatch(sequence -> lacksStop(sequence, tokenizer)))
-                .count();
+                .mapToObj(index -> example(index, probed.get(index)))
+                .toList();
+        boolean isEndless = !whole.isEmpty()
+                && whole.stream().allMatch(example -> example.stream().anyMatch(one -> lacksStop(one, tokenizer)));
+        String otherwise = inspection.usesTemplate(probed.get(0))
+                ? "end each assistant turn with the EOS token in the chat template"
+                : "end each row with the EOS token, and keep its label (collators mask it if it is also the padding token)";
         return Optional.of(
-                        "no stop token is among the trained tokens of %s, so the model does not learn to stop: %s"
-                                .formatted(
-                                        probed.size() == 1
-                                                ? "this example"
-                                                : "%d of the first %d examples".formatted(endless, probed.size()),
-                                        remedy.orElse(
-                                                inspection.usesTemplate(probed.get(0))
-                                                        ? "end each assistant turn with the EOS token in the chat template"
-                                                        : "end each row with the EOS token, and keep its label (collators mask it if it is also the padding token)")))
-                .filter(hint -> endless > 0);
+                        "no stop token is among the trained tokens of the first examples, so the model does not learn to stop: "
+                                + remedy.orElse(otherwise))
+                .filter(any -> isEndless);
     }
 
     /** A row that is trained up to the last token allowed was truncated before the run, as for a collator. */

@@ -17,7 +17,6 @@ import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Task;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Log;
-import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.source.TableSchemaInference;
 import org.waggle.driver.dataset.validation.RequiredColumns;
@@ -108,9 +107,7 @@ public record PhaseTasks(
             return query.withChat();
         }
         if (!rows(rollouts).where("chat <> ''").isEmpty()) {
-            log.warn(WarningKind.QUERY_WITHOUT_CHAT.of(
-                    "the query of phase %s selects prompt without chat, so only the last user message of each conversation is trained on; select chat too, and add it to GROUP BY"
-                            .formatted(phase.name())));
+            log.warn(QueryChats.warning(phase));
         }
         return query;
     }

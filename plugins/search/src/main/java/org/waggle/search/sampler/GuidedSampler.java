@@ -4,7 +4,7 @@ import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Sampler;
 
-/** A sampler whose completions do not follow the policy's distribution. */
+/** A sampler that selects or steers completions by their merit. */
 interface GuidedSampler extends Sampler {
     String SETTINGS = "Sampling parameters.";
 

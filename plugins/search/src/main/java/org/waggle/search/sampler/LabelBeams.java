@@ -36,7 +36,7 @@ public record LabelBeams(
 
         @Default("{}") @Doc("Sampling parameters. Only temperature and max-tokens apply.")
         SamplingSettings settings)
-        implements GuidedSampler {
+        implements Sampler {
     public LabelBeams {
         LabelTrie.check(labels, settings);
         Check.that(beams >= 1, "beams", beams, "must be >= 1");
