@@ -19,6 +19,7 @@ import org.waggle.driver.run.input.StoredCode;
 import org.waggle.driver.run.memory.estimate.JudgePlan;
 import org.waggle.driver.run.preflight.EnvironmentCheck;
 import org.waggle.driver.run.preflight.RecipeWarnings;
+import org.waggle.driver.run.preflight.ScoringContexts;
 import org.waggle.driver.run.session.Session;
 import org.waggle.driver.spark.LaneSpread;
 import org.waggle.driver.spark.OnExecutor;
@@ -52,6 +53,9 @@ record StartupSummary(JavaSparkContext spark, Recipe recipe, RunFolder folder, S
         new StoredCode(storage, folder).hints(recipe).forEach(edit -> warn(WarningKind.CHANGED_CODE_IGNORED, edit));
         if (finished == 0) {
             new JudgePlan(recipe, storage).hints().forEach(console::warn);
+            new ScoringContexts(recipe, storage, phase -> phase.isEmpty() ? folder.data() : folder.dataOfPhase(phase))
+                    .warnings()
+                    .forEach(console::warn);
         }
         if (finished < recipe.totalSteps()) {
             CpuStage.report(session.context(), sampling(session), console);

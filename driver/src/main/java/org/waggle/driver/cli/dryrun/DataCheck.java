@@ -26,6 +26,7 @@ import org.waggle.driver.run.memory.estimate.ImagePlan;
 import org.waggle.driver.run.preflight.EnvironmentCheck;
 import org.waggle.driver.run.preflight.RecipeWarnings;
 import org.waggle.driver.run.preflight.RewardCheck;
+import org.waggle.driver.run.preflight.ScoringContexts;
 import org.waggle.driver.run.resolve.LazySpark;
 import org.waggle.driver.train.phase.PhaseExamples;
 import org.waggle.driver.train.phase.PhaseTasks;
@@ -90,6 +91,7 @@ public record DataCheck(LazySpark spark, Storage storage, Log log, Extent extent
             all.addAll(readPhases(part, model, environment, sample));
         }
         RecipeWarnings.report(opened, models, log);
+        new ScoringContexts(recipe, storage, this::folder).warnings().forEach(log::warn);
         return all;
     }
 

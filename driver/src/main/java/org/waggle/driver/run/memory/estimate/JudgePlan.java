@@ -101,26 +101,26 @@ public record JudgePlan(Recipe recipe, Storage storage) {
                                 : MemoryPart.mebibytes((double) bytes) + " per scoring process, without activations");
     }
 
-    /**
-     * Returns hints about the scoring models' files and heads, and a hint for each model whose context length is
-     * shorter than its longest input.
-     */
+    /** Returns hints about the scoring models' files and heads. */
     public List<Warning> hints() {
         Stream<Warning> ofFiles = models(recipe).stream()
                 .map(LoadedModel::model)
                 .filter(judge -> training(judge).isEmpty())
                 .flatMap(judge -> published(judge).read(storage).model().hints().stream());
-        Stream<Warning> ofContexts = recipe.parts().stream()
-                .flatMap(part -> footprints(part).stream().filter(footprint -> !isTruncated(part, footprint)))
-                .flatMap(footprint -> footprint.contextHint().stream())
-                .map(WarningKind.SCORING_CONTEXT_TOO_SHORT::of);
-        return Stream.of(
+        return Stream.concat(
                         ofFiles,
-                        ofContexts,
                         SharedHeads.hint(recipe, this::hasSeveralHeads)
                                 .map(WarningKind.SHARED_REWARD_HEADS::of)
                                 .stream())
-                .flatMap(hints -> hints)
+                .distinct()
+                .toList();
+    }
+
+    /** Describes each scoring model whose context is shorter than the longest input that the recipe allows. */
+    public List<String> shortContexts() {
+        return recipe.parts().stream()
+                .flatMap(part -> footprints(part).stream().filter(footprint -> !isTruncated(part, footprint)))
+                .flatMap(footprint -> footprint.contextHint().stream())
                 .distinct()
                 .toList();
     }

@@ -21,7 +21,6 @@ import org.waggle.common.spi.CompletionReward;
 import org.waggle.common.spi.Resource;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.storage.Storage;
-import org.waggle.common.warning.Warning;
 import org.waggle.driver.recipe.ShippedRecipe;
 import org.waggle.driver.train.context.Placement;
 
@@ -63,12 +62,11 @@ class JudgePlanTest {
     }
 
     @Test
-    void anLlmJudgeHasAKvCacheAndAShortContextGetsAHint() throws IOException {
+    void anLlmJudgeHasAKvCacheAndAShortContextIsFound() throws IOException {
         JudgePlan plan = plan(
                 "{type: judge, model: %sbase, question: 'Right?', sampling: {max-tokens: 4095}}".formatted(MODELS));
         assertThat(plan.lines(Device.CPU).get(1)).contains("KV cache");
-        assertThat(plan.hints())
-                .map(Warning::text)
+        assertThat(plan.shortContexts())
                 .singleElement()
                 .asString()
                 .contains("context length of 4096 tokens", "the verdict 4095");
