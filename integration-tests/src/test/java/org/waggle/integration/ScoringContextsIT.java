@@ -37,7 +37,7 @@ class ScoringContextsIT {
     @ValueSource(
             strings = {
                 "type: grpo, rewards: {j: {type: judge, model: '%s', question: 'Right?', sampling: {max-tokens: 200}}}",
-                "type: on-policy-distillation, reference: {type: model, model: '%s'}"
+                "type: distillation, reference: {type: model, model: '%s'}"
             })
     void onlyARowThatTheScoringModelCannotReadStopsTheRun(String phase) throws IOException {
         DataPreview policy = model("policy", 4096);
