@@ -6,6 +6,7 @@ import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.data.Records;
 import org.waggle.common.recipe.DeferredRecipeError;
+import org.waggle.common.recipe.EpisodeRecipe;
 import org.waggle.common.recipe.FailedReward;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
@@ -35,7 +36,10 @@ public record ScoringContexts(Recipe recipe, Storage storage, Function<String, P
                         ? (PhaseRecipe) Records.with((Record) phase, "task", measured(phase.task(), phase.name()))
                         : phase)
                 .toList();
-        Recipe measured = Records.with(recipe, "phases", phases).withTask(measured(recipe.task(), ""));
+        // An episode's opening has at least its row, and seldom reaches its limit.
+        EpisodeRecipe episodes = Records.with(recipe.episodes(), "max-prompt-tokens", longest(""));
+        Recipe measured = Records.with(Records.with(recipe, "phases", phases), "episodes", episodes)
+                .withTask(measured(recipe.task(), ""));
         List<String> ofRewards = recipe.failedRewards() == FailedReward.STOP
                 ? new JudgePlan(measured, storage).shortContexts()
                 : List.of();
@@ -46,14 +50,17 @@ public record ScoringContexts(Recipe recipe, Storage storage, Function<String, P
                 .toList();
     }
 
-    /** Returns a task whose limit is its longest row. Rows that are still unread count for nothing. */
+    /** Returns a task whose limit is its longest row. */
     private Task measured(Task task, String owner) {
-        if (!(DerivedTask.source(task) instanceof RowTask rows)) {
-            return task;
-        }
-        int longest = SnapshotManifest.read(storage, snapshots.apply(owner))
-                .map(SnapshotManifest::longestTokens)
-                .orElse(0);
-        return DerivedTask.withSource(task, (Task) Records.with((Record) rows, "max-tokens", Math.max(1, longest)));
+        return DerivedTask.source(task) instanceof RowTask rows
+                ? DerivedTask.withSource(task, (Task) Records.with((Record) rows, "max-tokens", longest(owner)))
+                : task;
+    }
+
+    /** Rows that are still unread count for nothing. */
+    private int longest(String owner) {
+        return SnapshotManifest.read(storage, snapshots.apply(owner))
+                .map(manifest -> Math.max(1, manifest.longestTokens()))
+                .orElse(1);
     }
 }

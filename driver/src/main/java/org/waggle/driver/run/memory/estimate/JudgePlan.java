@@ -1,6 +1,7 @@
 package org.waggle.driver.run.memory.estimate;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
@@ -12,10 +13,12 @@ import org.waggle.common.recipe.EncoderInput;
 import org.waggle.common.recipe.ImageRecipe;
 import org.waggle.common.recipe.ModelRecipe;
 import org.waggle.common.recipe.ModelRecipe.Pretrained;
+import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Evaluator;
 import org.waggle.common.spi.Resources.Declared;
+import org.waggle.common.spi.Reward;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
 import org.waggle.common.warning.WarningKind;
@@ -119,10 +122,18 @@ public record JudgePlan(Recipe recipe, Storage storage) {
     /** Describes each scoring model whose context is shorter than the longest input that the recipe allows. */
     public List<String> shortContexts() {
         return recipe.parts().stream()
-                .flatMap(part -> footprints(part).stream().filter(footprint -> !isTruncated(part, footprint)))
+                .flatMap(part ->
+                        footprints(part, called(part)).stream().filter(footprint -> !isTruncated(part, footprint)))
                 .flatMap(footprint -> footprint.contextHint().stream())
                 .distinct()
                 .toList();
+    }
+
+    /** Leaves out the judge of a task, which only words the prompts. */
+    private List<LoadedModel> called(Recipe part) {
+        List<Map<String, Reward>> ofPhases =
+                part.phases().stream().map(PhaseRecipe::rewards).toList();
+        return models(Map.of("all", List.of(part.rewards(), ofPhases, part.nodes(), part.evaluators())));
     }
 
     private boolean hasSeveralHeads(String source) {
@@ -156,7 +167,10 @@ public record JudgePlan(Recipe recipe, Storage storage) {
     }
 
     private List<JudgeFootprint> footprints(Recipe some) {
-        List<LoadedModel> models = models(some);
+        return footprints(some, models(some));
+    }
+
+    private List<JudgeFootprint> footprints(Recipe some, List<LoadedModel> models) {
         if (models.isEmpty()) {
             return List.of();
         }
