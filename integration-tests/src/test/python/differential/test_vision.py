@@ -187,7 +187,7 @@ def test_images_that_the_model_does_not_see_are_reported(photos, folder, tmp_pat
     blind = {"allow_warnings": "repeated-prompts"}
 
     assert "unread-columns" in names(folder.parent / "decoder", "text", {"models.policy.prompts": "plain"}, **blind)
-    with pytest.raises(waggle.Error, match="(?s)Cannot start the run.*does not see column 'image'"):
+    with pytest.raises(waggle.Error, match=r"(?s)Cannot start the run.*does not see column 'image'"):
         names(folder, "listed", listed, **blind)
     assert not {"unread-images", "unread-columns"} & names(folder, "named", inputCol="prompt")
 

@@ -190,6 +190,21 @@ class SqlInputsIT {
     }
 
     @Test
+    void aSeriesDropsAnEmptyReferenceToo() throws IOException {
+        Path heldOut = Files.writeString(folder.resolve("test.json"), SPIDER.replace("Who?", "Which?"));
+
+        Waggle.Outcome night = onSpark(
+                "scheduled",
+                recipe(SPIDER),
+                "--series=" + folder.resolve("series"),
+                "--set=task.held-out=" + heldOut,
+                "--set=evaluators={held-out: {type: pass-at-k, samples: 1, sampling: {max-tokens: 4}}}",
+                "--set=scheduled={type: series, new-data: {settle-minutes: 0}, min-problems: 1}");
+
+        assertThat(night.out()).as(night.err()).contains("1 to train on", "its reference query returns nothing");
+    }
+
+    @Test
     void aRowWhoseReferenceFailsIsDropped() throws IOException {
         String recipe = recipe(SPIDER.replace("WHERE age > 99", "UNION SELECT 'Bo'"));
 
