@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.code.CodePlugin;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.WarningsRecipe;
 import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.spi.Task;
@@ -20,6 +21,7 @@ import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.run.resolve.RunResolutionContext;
 import org.waggle.driver.train.phase.PhaseExamples;
 import org.waggle.driver.train.phase.PhasePlugin;
+import org.waggle.driver.train.phase.QueryChats;
 import org.waggle.executor.BuiltinPlugin;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.Models;
@@ -79,6 +81,7 @@ final class DataPreview implements Log {
         String snapshot = Files.createTempDirectory(folder, "snapshot").toString();
         Recipe read = Datasets.opened(spark, recipe, opened.get(0).spec(), storage.qualified(snapshot), this);
         this.read = Optional.of(read.task());
+        QueryChats.warnings(read).forEach(this::warn);
         PhaseExamples.of(read, read.phases().get(0), opened.get(0).spec(), read.task(), Optional.empty())
                 .orElseThrow()
                 .show(this);
@@ -108,6 +111,15 @@ final class DataPreview implements Log {
     /** Returns the warnings of the last call of {@link #shown}. */
     List<Warning> warnings() {
         return List.copyOf(warnings);
+    }
+
+    /** Returns the lines of those warnings that stop a new run. */
+    List<String> refusals() {
+        WarningsRecipe usual = new WarningsRecipe(false, List.of());
+        return warnings.stream()
+                .filter(warning -> usual.forbids(warning.name()))
+                .map(Warning::line)
+                .toList();
     }
 
     Path model() {

@@ -175,14 +175,11 @@ class SqlInputsIT {
     }
 
     @Test
-    void aRunOnSpidersLayoutWarnsOfAnEmptyReferenceAndResumesWithoutTheDatabases() throws IOException {
+    void aRunOnSpidersLayoutDropsAnEmptyReferenceAndResumesWithoutTheDatabases() throws IOException {
         Path run = folder.resolve("run");
 
         assertThat(out(onSpark("train", recipe(SPIDER), "--run=" + run)))
-                .contains(
-                        "2 to train on",
-                        "a snapshot of 2 SQLite files",
-                        "hint: 1 of 2 reference queries tried return nothing");
+                .contains("1 to train on", "a snapshot of 2 SQLite files", "its reference query returns nothing");
         RunFiles files = new RunFiles(run);
         List<String> rollouts = files.rollouts();
 
@@ -193,17 +190,26 @@ class SqlInputsIT {
     }
 
     @Test
-    void aReferenceThatFailsStopsANewRunUnlessFailedRewardsAreDropped() throws IOException {
-        String recipe = recipe(SPIDER.replace("WHERE age > 99", "UNION SELECT 'Bo'"));
-        String limit = "--set=environment.limits.max-result-rows=1";
-        String run = "--run=" + folder.resolve("run");
-        Waggle.Outcome refused = onSpark("train", recipe, run, limit);
+    void aSeriesDropsAnEmptyReferenceToo() throws IOException {
+        Path heldOut = Files.writeString(folder.resolve("test.json"), SPIDER.replace("Who?", "Which?"));
 
-        assertThat(refused.code()).isEqualTo(2);
-        assertThat(refused.out()).doesNotContain("step 1");
-        assertThat(refused.err()).contains("raise limits.max-result-rows", "failed-rewards: drop");
-        assertThat(out(onSpark("train", recipe, run, limit, "--set=phases.grpo.failed-rewards=drop")))
-                .contains("hint: 1 of 2 reference queries tried fail");
+        Waggle.Outcome night = onSpark(
+                "scheduled",
+                recipe(SPIDER),
+                "--series=" + folder.resolve("series"),
+                "--set=task.held-out=" + heldOut,
+                "--set=evaluators={held-out: {type: pass-at-k, samples: 1, sampling: {max-tokens: 4}}}",
+                "--set=scheduled={type: series, new-data: {settle-minutes: 0}, min-problems: 1}");
+
+        assertThat(night.out()).as(night.err()).contains("1 to train on", "its reference query returns nothing");
+    }
+
+    @Test
+    void aRowWhoseReferenceFailsIsDropped() throws IOException {
+        String recipe = recipe(SPIDER.replace("WHERE age > 99", "UNION SELECT 'Bo'"));
+
+        assertThat(out(onSpark("check", recipe, "--set=environment.limits.max-result-rows=1")))
+                .contains("1 to train on", "1 dropped as invalid", "raise limits.max-result-rows");
     }
 
     @Test
@@ -229,9 +235,9 @@ class SqlInputsIT {
                 IntStream.range(0, 300)
                         .mapToObj("CREATE TABLE t%d(some_column TEXT);"::formatted)
                         .collect(Collectors.joining()));
-        Waggle.Outcome tooLong = onSpark("check", recipe(SPIDER));
+        Waggle.Outcome tooLong = onSpark("check", recipe(SPIDER.replace("> 99", "> 2")));
         assertThat(tooLong.code()).isEqualTo(2);
         assertThat(tooLong.err()).contains("opening-too-long", "so its episodes will fail");
-        out(onSpark("check", recipe(SPIDER), "--set=phases=sft", "--set=evaluators={}"));
+        out(onSpark("check", recipe(SPIDER.replace("> 99", "> 2")), "--set=phases=sft", "--set=evaluators={}"));
     }
 }

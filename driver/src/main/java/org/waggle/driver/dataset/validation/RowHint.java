@@ -7,8 +7,8 @@ import org.waggle.common.warning.WarningKind;
 enum RowHint {
     EMPTY_PROMPT(
             WarningKind.EMPTY_IMAGE_PROMPTS,
-            "the model is conditioned on text but trains on empty prompts (if the data have captions, see the skipped"
-                    + " files and unused columns above)"),
+            "the model is conditioned on text but trains on empty prompts (put each caption in NAME.txt beside its image,"
+                    + " or name their column as the prompt in task.columns)"),
     CONTROL_TOKEN(
             WarningKind.CONTROL_TOKENS,
             "control tokens inside message text, such as %s, are read as the structure of the conversation"
@@ -22,7 +22,7 @@ enum RowHint {
             "already rendered prompts are used as they are, without %s (render them with it, or pass messages)"),
     ATTENTION_MASK(
             WarningKind.UNAPPLIED_ATTENTION_MASK,
-            "column '%s' is not applied, so the padding that it marks is part of the examples (store the rows without padding)"),
+            "column '%1$s' is not applied, so the padding that it marks is part of the examples (add %1$s: %1$s to task.columns)"),
     FINAL_TURN(
             WarningKind.FINAL_ASSISTANT_TURN,
             "the final assistant message in column '%s' is left out of the RL prompt (to continue it as a prefill, set"
@@ -35,15 +35,7 @@ enum RowHint {
             WarningKind.STRUCT_TOOL_ARGUMENTS,
             "tool call arguments are a struct, so all calls have the key order and number types of the table's"
                     + " schema, as in %s (to keep those of each call, store the arguments as JSON text)"),
-    HIDDEN_NAME(
-            WarningKind.HIDDEN_NAMES,
-            "the tests need a name that the prompt lacks, such as '%s', so a right reply may score 0 (add its"
-                    + " declaration to the prompt, as the role prompt_input in task.columns does)"),
-    TRAINED_ANYWAY(WarningKind.INVALID_ROWS_TRAINED, "rows are trained as TRL trains them, despite this: %s"),
-    REPEATED_EOS(
-            WarningKind.REPEATED_EOS,
-            "a completion has whitespace after its final %s, so that token is appended and trained a second time,"
-                    + " as in TRL (remove the whitespace)");
+    TRAINED_ANYWAY(WarningKind.INVALID_ROWS_TRAINED, "rows are trained as TRL trains them, despite this: %s");
 
     private final WarningKind kind;
     private final String text;
@@ -51,6 +43,11 @@ enum RowHint {
     RowHint(WarningKind kind, String text) {
         this.kind = kind;
         this.text = text;
+    }
+
+    /** Published datasets have a few images without a caption, and a few users who paste a rendered chat. */
+    boolean isUnusual(long rows, long all) {
+        return (this != EMPTY_PROMPT && this != OTHER_TEMPLATE) || rows * 20 > all;
     }
 
     WarningKind kind() {

@@ -1,6 +1,7 @@
 package org.waggle.driver.run.memory.estimate;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
@@ -12,10 +13,12 @@ import org.waggle.common.recipe.EncoderInput;
 import org.waggle.common.recipe.ImageRecipe;
 import org.waggle.common.recipe.ModelRecipe;
 import org.waggle.common.recipe.ModelRecipe.Pretrained;
+import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Evaluator;
 import org.waggle.common.spi.Resources.Declared;
+import org.waggle.common.spi.Reward;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
 import org.waggle.common.warning.WarningKind;
@@ -101,28 +104,36 @@ public record JudgePlan(Recipe recipe, Storage storage) {
                                 : MemoryPart.mebibytes((double) bytes) + " per scoring process, without activations");
     }
 
-    /**
-     * Returns hints about the scoring models' files and heads, and a hint for each model whose context length is
-     * shorter than its longest input.
-     */
+    /** Returns hints about the scoring models' files and heads. */
     public List<Warning> hints() {
         Stream<Warning> ofFiles = models(recipe).stream()
                 .map(LoadedModel::model)
                 .filter(judge -> training(judge).isEmpty())
                 .flatMap(judge -> published(judge).read(storage).model().hints().stream());
-        Stream<Warning> ofContexts = recipe.parts().stream()
-                .flatMap(part -> footprints(part).stream().filter(footprint -> !isTruncated(part, footprint)))
-                .flatMap(footprint -> footprint.contextHint().stream())
-                .map(WarningKind.SCORING_CONTEXT_TOO_SHORT::of);
-        return Stream.of(
+        return Stream.concat(
                         ofFiles,
-                        ofContexts,
                         SharedHeads.hint(recipe, this::hasSeveralHeads)
                                 .map(WarningKind.SHARED_REWARD_HEADS::of)
                                 .stream())
-                .flatMap(hints -> hints)
                 .distinct()
                 .toList();
+    }
+
+    /** Describes each scoring model whose context is shorter than the longest input that the recipe allows. */
+    public List<String> shortContexts() {
+        return recipe.parts().stream()
+                .flatMap(part ->
+                        footprints(part, called(part)).stream().filter(footprint -> !isTruncated(part, footprint)))
+                .flatMap(footprint -> footprint.contextHint().stream())
+                .distinct()
+                .toList();
+    }
+
+    /** Leaves out the judge of a task, which only words the prompts. */
+    private List<LoadedModel> called(Recipe part) {
+        List<Map<String, Reward>> ofPhases =
+                part.phases().stream().map(PhaseRecipe::rewards).toList();
+        return models(Map.of("all", List.of(part.rewards(), ofPhases, part.nodes(), part.evaluators())));
     }
 
     private boolean hasSeveralHeads(String source) {
@@ -156,7 +167,10 @@ public record JudgePlan(Recipe recipe, Storage storage) {
     }
 
     private List<JudgeFootprint> footprints(Recipe some) {
-        List<LoadedModel> models = models(some);
+        return footprints(some, models(some));
+    }
+
+    private List<JudgeFootprint> footprints(Recipe some, List<LoadedModel> models) {
         if (models.isEmpty()) {
             return List.of();
         }
