@@ -30,19 +30,17 @@ public enum WarningKind {
     MANY_EMPTY_COMPLETIONS(
             "Rows with an empty completion are dropped, and there is more than one for 20 training rows. Check which column `task.columns` takes as the completion."),
     UNAPPLIED_ATTENTION_MASK(
-            "Tokenized rows have an `attention_mask` with zeros, which is not applied, so the padding is part of the examples. Store the rows without padding."),
+            "Tokenized rows have an `attention_mask` with zeros, which has no role, so the padding is part of the examples. Add `attention_mask: attention_mask` to `task.columns`."),
     STRUCTURE_AS_TEXT(
             "A list or an object reaches the model as text, usually with its brackets and quotes. Name one item in `task.columns`, as in `answer.0`, give a conversation the role `messages`, or build the text with a template or SQL."),
-    HIDDEN_NAMES(
-            "A row's tests call a function or class whose name the prompt does not have, so a right program passes only if it guesses the name. Add the declaration or a test to the prompt, with the role `prompt_input` or a template in `task.columns`."),
     REPEATED_PROMPTS(
             "Nearly all rows have the same prompt, although their answers or tests differ. The prompt's column probably holds an instruction, and another one the problem. Name that one in `task.columns`, or join both with a template."),
     UNBALANCED_LABELS(
-            "Desirable and undesirable completions do not weigh about the same in KTO's loss, so the model mostly learns to raise or to lower all of them. Set the weight that the message gives, or add rows of the rarer kind."),
+            "All rows for KTO have one label, so the model would only learn to raise, or only to lower, their probability. Check the column of the labels, or add rows of the other kind."),
     CONTROL_TOKENS(
             "With `task.preprocessing: trl`, a message contains a special token such as `<|im_end|>`, which the model reads as the structure of the conversation. Remove it, or pass an already rendered chat as a text prompt."),
     OTHER_CHAT_TEMPLATE(
-            "A prompt looks rendered by another model's chat template, and is rendered again. Pass messages, or set the model's `prompts: plain`."),
+            "More than one prompt in 20 looks rendered by another model's chat template, and is rendered again. Pass messages, or set the model's `prompts: plain`."),
     RENDERED_PROMPT_LACKS_PART(
             "An already rendered prompt is used as it is, so it lacks the recipe's system message or a column that would extend it. Render it with that part, or pass messages."),
     TEMPLATE_OMITS_PART(
@@ -55,12 +53,10 @@ public enum WarningKind {
             "A table stores the arguments of all tool calls as one struct, which fixes their order and number types. Store the arguments as JSON text."),
     INVALID_ROWS_TRAINED(
             "With `task.preprocessing: trl`, rows are trained on that are otherwise invalid, for example because the chat template omits their tool calls. Fix the rows or the template."),
-    REPEATED_EOS(
-            "A completion has whitespace after its EOS token, so a second one is appended and trained. Remove the whitespace."),
     MISSING_STOP_TOKEN(
             "No token that stops generation ends the model's turn, so completions run to their length limit. Set `--eos-token` to the token with which the chat template ends turns, or end each row with the EOS token."),
     EMPTY_IMAGE_PROMPTS(
-            "A model that is conditioned on text trains on images with empty prompts. If the data have captions, check the skipped files and unused columns."),
+            "The model is conditioned on text, and more than one image in 20 has an empty prompt. Add captions, or name their column in `task.columns`, where `prompt: ''` means that there are none."),
     MISSING_CAPTIONS(
             "Some images have no caption, and get their folder's name as the prompt. Put each caption in a text file beside its image, or in a `metadata.jsonl`."),
     QUERY_WITHOUT_CHAT(
@@ -106,7 +102,7 @@ public enum WarningKind {
     ADAPTER_BASE_OVERWRITTEN(
             "A merged model replaced the adapter's base model. Load that folder from now on: the adapter's folder would apply the adapter twice."),
     SCORING_CONTEXT_TOO_SHORT(
-            "A prompt and its completion may not fit the context of a reward model or LLM judge, and the reward fails on those that do not. Lower `max-tokens`, or use a model with a longer context."),
+            "The longest row and its completion may not fit the context of a reward model, an LLM judge or a teacher. Lower `max-tokens` of the task or the sampler, or use a model with a longer context."),
     SHARED_REWARD_HEADS(
             "A query selects pairs by the disagreement among one reward model's heads, which is a poor measure of uncertainty. Score with an `ensemble` of separately trained models."),
     DISTILLED_DIFFUSION_MODEL(
@@ -123,12 +119,6 @@ public enum WarningKind {
     // Rewards and training
     CONSTANT_REWARD(
             "A reward channel gave every completion the same score for several steps, so it teaches nothing. Read the completions that the run printed after its first step, and try them with `waggle reward`. If the reward reads them correctly, the task is too hard or too easy for the model."),
-    REWARDED_TRUNCATION(
-            "A verifier gives its full score to many completions that were cut off at the length limit, so the model is rewarded for not stopping. Raise `max-tokens`, set a stop string, gate the reward on `finished`, or use the advantage `mask-truncated`."),
-    REMOVED_SPECIAL_TOKENS(
-            "The model writes special tokens inside its completions, and decoding removes them before the rewards see the text. If a reward looks for them, or needs them to tell the answer from the reasoning, set `special` to `false` for them in the model's `tokenizer.json` and `tokenizer_config.json`, or read `completion_ids` in the reward."),
-    CLOSING_TAG_CUT(
-            "A stop string such as `</answer>` is cut from the text that rewards receive, and a reward paid no completion of the first step. If it looks for the closing tag, remove the stop string, or let it accept the open tag."),
     ALL_TRUNCATED(
             "No completion or episode of a step ended by itself. Raise `max-tokens` or the episode's limits, or teach the model to stop with SFT."),
     EQUAL_REWARDS(
@@ -164,11 +154,9 @@ public enum WarningKind {
     GUIDED_SAMPLING(
             "The sampler selects or steers completions, so the policy gradient is biased. Use the plain sampler, or a method that imitates the completions, such as RAFT."),
     REWARD_SKIPPED(
-            "A reward needs a ground truth or tests that some or all rows lack, and does not score them. Name their column in `task.columns`, as `answer` or `tests`."),
+            "A reward needs a ground truth or tests that no row has. Name their column in `task.columns`, as `answer` or `tests`, or remove the reward."),
     REWARD_NOT_LOADED(
             "A Python reward could not be loaded ahead of time. The run fails when it needs the reward, unless the executors have what is missing by then."),
-    REFERENCE_QUERIES(
-            "Some ground-truth SQL queries fail, return nothing or choose among tied rows. `waggle check` lists them; fix or remove those problems."),
     REPLACED_COMPONENT(
             "A plugin defines a component under the name of another one, and replaces it. Rename yours if that is not intended."),
     PYTORCH_PATH_OVERRIDES_INSTALL(
@@ -280,6 +268,17 @@ public enum WarningKind {
 
     /** The run would not do what was asked, and only the user knows the correction. */
     private static final Set<WarningKind> REFUSALS = EnumSet.of(
+            UNREAD_IMAGES,
+            UNAPPLIED_ATTENTION_MASK,
+            UNBALANCED_LABELS,
+            OTHER_CHAT_TEMPLATE,
+            TEMPLATE_OMITS_PART,
+            MISSING_STOP_TOKEN,
+            EMPTY_IMAGE_PROMPTS,
+            QUERY_WITHOUT_CHAT,
+            SCORING_CONTEXT_TOO_SHORT,
+            GUIDED_SAMPLING,
+            REWARD_SKIPPED,
             UNKNOWN_ROLES,
             UNREAD_CONFIGURATIONS,
             PROMPTS_ALSO_HELD_OUT,

@@ -15,6 +15,7 @@ old-values:
   exchange.share.length-factor: 1
   objective.actor-critic.value-bias: false
   objective.actor-critic.value-learning-rate: 0
+  objective.kto.balanced: false
   prompt.chat.tool-format: template-json
   recipe.episodes: {max-turns: 10, max-turn-tokens: 0, max-observation-tokens: 256, max-prompt-tokens: 2048}
   recipe.validation: {loss: never}
