@@ -522,6 +522,7 @@ optimizer.epsilon: always
 optimizer.learning-rate: always
 optimizer.moments: fresh
 optimizer.schedule: always
+optimizer.usual-updates: 0
 optimizer.weight-decay: always
 peer-limits.clock-seconds: always
 peer-limits.completions: always

@@ -29,7 +29,8 @@ class LabelBalanceIT {
 
     /** Returns the gradient's norm on all 20 rows. */
     private double norm(DataPreview data, String name, String weights) throws IOException {
-        Path recipe = Files.writeString(folder.resolve(name + ".yaml"), """
+        Path recipe =
+                Files.writeString(folder.resolve(name + ".yaml"), """
             models: {policy: '%s'}
             task: %s
             engine: {lanes: 1, threads-per-lane: 1, shards: 1, precision: float32}

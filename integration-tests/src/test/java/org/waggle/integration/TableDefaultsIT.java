@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -109,6 +110,22 @@ class TableDefaultsIT {
         assertThat(outcome.err())
                 .containsPattern("for its longest row, of 900,00\\d tokens, it needs .*task.max-tokens=\\d+")
                 .doesNotContain("\tat ");
+        assertThat(run().root().resolve("recipe.yaml")).doesNotExist();
+    }
+
+    @Test
+    void theDataOfALaterPhaseCanStopTheRunBeforeItsFirstStep() throws IOException {
+        Path rows = Files.writeString(
+                folder.resolve("later.jsonl"),
+                IntStream.range(0, 40)
+                        .mapToObj("{\"prompt\": \"1+1=\", \"answer\": \"%d\"}\n"::formatted)
+                        .collect(Collectors.joining()));
+        String later = "{type: grpo, steps: 1, task: {path: %s, held-out: 0}}".formatted(rows);
+
+        Waggle.Outcome outcome = train(
+                10, String::valueOf, "rewards: exact-match\nphases: [{type: sft, steps: 1}, %s]".formatted(later));
+
+        assertThat(outcome.err()).contains("Cannot start the run", "repeated-prompts");
         assertThat(run().root().resolve("recipe.yaml")).doesNotExist();
     }
 

@@ -16,6 +16,11 @@ public record OptimizerRecipe(
         @Auto(Choice.LEARNING_RATE) @Doc("Peak learning rate.")
         double learningRate,
 
+        @Default("0")
+        @Doc("The number of updates that the learning rate suits. A phase with fewer raises the rate in proportion, at"
+                + " most tenfold; 0 never does. A method's value holds only if you neither state nor tune the rate.")
+        int usualUpdates,
+
         @Default("0.9") @Doc("Adam's first-moment decay rate, in [0, 1).")
         double beta1,
 
@@ -39,6 +44,8 @@ public record OptimizerRecipe(
                 + " rounds does after its first phase.")
         Moments moments)
         implements Serializable {
+    private static final double MOST_RAISED = 10;
+
     /** The optimizer moments at the start of a phase. */
     public enum Moments {
         /** The moments are reset to zero. */
@@ -56,15 +63,21 @@ public record OptimizerRecipe(
             double weightDecay,
             double clipNorm,
             ScheduleRecipe schedule) {
-        this(learningRate, beta1, beta2, epsilon, weightDecay, clipNorm, schedule, Moments.FRESH);
+        this(learningRate, 0, beta1, beta2, epsilon, weightDecay, clipNorm, schedule, Moments.FRESH);
     }
 
     public OptimizerRecipe {
         Check.that(learningRate > 0, "learning-rate", learningRate, "must be > 0");
+        Check.that(usualUpdates >= 0, "usual-updates", usualUpdates, "must be >= 0");
         Check.that(beta1 >= 0 && beta1 < 1, "beta1", beta1, "must be in [0, 1)");
         Check.that(beta2 >= 0 && beta2 < 1, "beta2", beta2, "must be in [0, 1)");
         Check.that(epsilon > 0, "epsilon", epsilon, "must be > 0");
         Check.that(weightDecay >= 0, "weight-decay", weightDecay, "must be >= 0");
         Check.that(clipNorm >= 0, "clip-norm", clipNorm, "must be >= 0; 0 disables clipping");
+    }
+
+    /** Returns the highest learning rate of a phase with this many updates, at least 1. */
+    public double peak(long updates) {
+        return learningRate * Math.min(MOST_RAISED, Math.max(1, (double) usualUpdates / updates));
     }
 }

@@ -144,8 +144,8 @@ public interface Reward extends Component {
     }
 
     /**
-     * Returns the names that a completion must use to earn the reward, such as that of a tested function. Those that
-     * a row's prompt lacks are added to it.
+     * Returns the names that a completion must use to earn the reward, such as that of a tested function. Those that a
+     * row's prompt lacks are added to it.
      */
     default List<String> requiredNames(Problem problem) {
         return List.of();

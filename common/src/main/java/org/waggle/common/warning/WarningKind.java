@@ -301,6 +301,24 @@ public enum WarningKind {
             OPTIMIZER_RESET,
             RANDOM_TRANSFORM);
 
+    private static final Set<WarningKind> OF_TRAINING = EnumSet.of(
+            CONSTANT_REWARD,
+            ALL_TRUNCATED,
+            EQUAL_REWARDS,
+            DROPPED_COMPLETIONS,
+            DROPPED_EVALUATION_COMPLETIONS,
+            SKIPPED_VALIDATION_ROWS,
+            GRADIENT_EXPLOSION,
+            ENTROPY_COLLAPSE,
+            OVERFITTING,
+            INACTIVE_COMPONENT,
+            FAILING_TOOL,
+            CONSTANT_TOOL,
+            TRL_MODULE_STATE,
+            REWARD_KEEPS_STATE,
+            TRACKER_FAILURE,
+            NO_UPDATE);
+
     private final String explanation;
 
     WarningKind(String explanation) {
@@ -336,6 +354,11 @@ public enum WarningKind {
     /** Returns whether it stops a new run before step 1, unless the recipe allows it. */
     public boolean isRefusal() {
         return REFUSALS.contains(this);
+    }
+
+    /** Returns whether it tells how training goes, and not how the run is set up. */
+    public boolean isOfTraining() {
+        return OF_TRAINING.contains(this);
     }
 
     /** Returns the stable name, such as {@code unread-columns}. */

@@ -1,6 +1,5 @@
 package org.waggle.driver.dataset;
 
-import org.waggle.driver.dataset.snapshot.SnapshotMigration;
 import java.io.Serializable;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -30,12 +29,12 @@ import org.waggle.driver.dataset.format.Fingerprint;
 import org.waggle.driver.dataset.incremental.Watermark;
 import org.waggle.driver.dataset.scan.ScanProgress;
 import org.waggle.driver.dataset.snapshot.SnapshotManifest;
+import org.waggle.driver.dataset.snapshot.SnapshotMigration;
 import org.waggle.driver.dataset.snapshot.SnapshotTask;
 import org.waggle.driver.dataset.source.DataOrigin;
 import org.waggle.driver.dataset.source.DataOrigins;
 import org.waggle.driver.dataset.source.SourceFile;
 import org.waggle.driver.dataset.validation.RequiredColumns;
-import org.waggle.driver.dataset.validation.RowStatus;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.OnExecutor;
 import org.waggle.driver.spark.files.DriverFiles;
@@ -79,7 +78,8 @@ public record ChangedData(JavaSparkContext spark, RunFolder run, Log log) {
             if (!mayDiffer(rows, stored)) {
                 return List.of();
             }
-            return SnapshotMigration.lacksRepeats(SnapshotManifest.read(storage(), stored).orElseThrow())
+            return SnapshotMigration.lacksRepeats(
+                            SnapshotManifest.read(storage(), stored).orElseThrow())
                     ? uncompared(rows, "its repeated rows were not stored", "")
                     : differences(recipe, task, required, stored);
         } catch (RunException e) {

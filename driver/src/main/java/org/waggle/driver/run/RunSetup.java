@@ -17,14 +17,14 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Component;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Log;
+import org.waggle.common.warning.RunWarning;
 import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.Datasets;
-import org.waggle.driver.dataset.TemporaryData;
 import org.waggle.driver.dataset.incremental.DataIncrement;
 import org.waggle.driver.dataset.tables.TableSnapshots;
-import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.observe.progress.RunWarnings;
 import org.waggle.driver.observe.progress.StrictWarnings;
+import org.waggle.driver.run.input.PhaseData;
 import org.waggle.driver.run.input.RowCounts;
 import org.waggle.driver.run.input.RunData;
 import org.waggle.driver.run.input.RunResources;
@@ -41,7 +41,6 @@ import org.waggle.driver.spark.GpuSize;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.files.ClusterLibraries;
 import org.waggle.driver.spark.files.ClusterResources;
-import org.waggle.driver.train.phase.RunRules;
 import org.waggle.driver.train.plan.Lengths;
 import org.waggle.executor.model.ModelMigration;
 import org.waggle.executor.model.Models;
@@ -127,36 +126,16 @@ public record RunSetup(
             warnings.forEach(warning -> LOG.warn(warning.line()));
             RunWarnings.begin(storage, folder, warnings);
             StrictWarnings.require(recipe.warnings(), RunWarnings.read(storage, folder));
-            checkLaterData(storage);
+            List<Warning> ofPhases = new PhaseData(spark, folder, log).warnings(recipe);
+            StrictWarnings.require(
+                    recipe.warnings(),
+                    ofPhases.stream().map(warning -> RunWarning.at(0, warning)).toList());
             RowCounts.of(spark, recipe, folder, Lengths.NONE, log);
             room(storage, folder).require();
             return true;
         } catch (RuntimeException e) {
             deleteData(storage, folder);
             throw e;
-        }
-    }
-
-    /**
-     * Checks later phases' data early, by reading it into a temporary folder. Skips the first phase, which reads its
-     * data before step 1 anyway.
-     */
-    private void checkLaterData(Storage storage) {
-        for (Recipe part : recipe.parts()) {
-            ModelSpec model = Models.ofNodes(part, storage).get(0).spec();
-            RunRules.of(model).validatedEarly(part).stream()
-                    .filter(phase -> !phase.name().equals(recipe.phases().get(0).name()))
-                    .forEach(phase -> {
-                        try (TemporaryData data = new TemporaryData(spark)) {
-                            Datasets.opened(
-                                    spark,
-                                    phase.task(),
-                                    model,
-                                    RequiredColumns.of(part, phase),
-                                    data.folder(),
-                                    log.progressOnly());
-                        }
-                    });
         }
     }
 

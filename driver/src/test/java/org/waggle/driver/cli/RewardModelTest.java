@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import java.util.ArrayList;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -198,10 +198,11 @@ class RewardModelTest {
 
     @Test
     void aRunThatContinuesAnAdapterResumesWithTheTokenizerOfItsCheckpoint() throws IOException {
-        Recipe recipe = ShippedRecipe.withRewardModel("models.judge=" + MODELS.resolve("end-of-turn-lora")).parts().stream()
-                .filter(part -> !part.phases().get(0).objective().trainsWriter())
-                .findFirst()
-                .orElseThrow();
+        Recipe recipe =
+                ShippedRecipe.withRewardModel("models.judge=" + MODELS.resolve("end-of-turn-lora")).parts().stream()
+                        .filter(part -> !part.phases().get(0).objective().trainsWriter())
+                        .findFirst()
+                        .orElseThrow();
         Storage storage = Storages.open();
         RunFolder run = new RunFolder(storage.qualified(folder.toString()));
         CheckpointStore store = new CheckpointStore(storage, run.checkpoints());
@@ -209,12 +210,16 @@ class RewardModelTest {
         store.begin(1);
         var files = new ArrayList<>(List.of(store.write(1, "judge/chat_template.jinja", template.getBytes(UTF_8))));
         for (String name : List.of("config.json", "tokenizer.json", "tokenizer_config.json")) {
-            files.add(store.write(1, "judge/" + name, Files.readAllBytes(MODELS.resolve("base").resolve(name))));
+            files.add(store.write(
+                    1,
+                    "judge/" + name,
+                    Files.readAllBytes(MODELS.resolve("base").resolve(name))));
         }
         store.commit(new Manifest(
                 Manifest.VERSION, "run", 1, 1, "verifier", "2026-01-01T00:00:00Z", files, JSON.createObjectNode()));
 
-        assertThat(Models.ofRun(recipe, storage, run).get(0).spec().files()).containsEntry("chat_template.jinja", template);
+        assertThat(Models.ofRun(recipe, storage, run).get(0).spec().files())
+                .containsEntry("chat_template.jinja", template);
     }
 
     @Test

@@ -1,24 +1,24 @@
 package org.waggle.executor.model;
 
-import org.waggle.executor.text.tokenizer.Tokenizer;
-import org.waggle.executor.model.policy.InitialWeights;
-import org.waggle.executor.engine.ParameterLayout.Parameter;
-import java.util.stream.Collectors;
-import java.util.Map;
-import java.util.List;
-import java.util.TreeMap;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
+import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.ScoredToken;
 import org.waggle.executor.engine.config.ClassifierConfig;
 import org.waggle.executor.model.peft.AdapterConfig;
 import org.waggle.executor.model.peft.AdapterModules;
+import org.waggle.executor.model.policy.InitialWeights;
 import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.policy.RandomAdapter;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /**
  * Gives the weights of earlier releases the meaning that they were trained with. Their reward models scored at the end
@@ -61,13 +61,15 @@ public final class ModelMigration {
 
     /** Returns whether an earlier release may have begun a run on this model with another tokenizer or layout. */
     static boolean mayDifferFromSaved(Model model) {
-        boolean continuesAdapter = model.spec().adapter() instanceof Lora && !(model.weights() instanceof RandomAdapter);
+        boolean continuesAdapter =
+                model.spec().adapter() instanceof Lora && !(model.weights() instanceof RandomAdapter);
         return continuesAdapter || mayBePadded(model) || !model.hints().isEmpty();
     }
 
     /** Returns a model with the tokenizer and the layout that it has in a run's checkpoint. */
     static Model asSaved(Model model, Storage storage, Path checkpoint) {
-        ModelFolder saved = new ModelFolder(storage, new Path(checkpoint, model.spec().name()));
+        ModelFolder saved =
+                new ModelFolder(storage, new Path(checkpoint, model.spec().name()));
         return withSavedLayers(saved.has(Tokenizer.RULES_FILE) ? model.withTokenizer(saved.files()) : model, saved);
     }
 
@@ -98,30 +100,30 @@ public final class ModelMigration {
         return spec.with(new Lora(own.rank(), own.alpha(), config.names("target_modules")), files);
     }
 
-/**
- * The weights of an adapter on some layers, as those of one on all layers. The others' A and B are 0, and get no
- * gradient.
- *
- * @param narrow the weights of the adapter on some layers
- * @param own its parameters
- * @param padded the parameters of the adapter on all layers
- */
-private record PaddedAdapter(InitialWeights narrow, List<Parameter> own, List<Parameter> padded)
-        implements InitialWeights {
-    @Override
-    public float[] read(long from, int length) {
-        Map<String, Long> offsets = own.stream().collect(Collectors.toMap(Parameter::name, Parameter::offset));
-        float[] values = new float[length];
-        for (Parameter parameter : padded) {
-            long begin = Math.max(from, parameter.offset());
-            long end = Math.min(from + length, parameter.offset() + parameter.size());
-            Long offset = offsets.get(parameter.name());
-            if (begin < end && offset != null) {
-                float[] part = narrow.read(offset + begin - parameter.offset(), (int) (end - begin));
-                System.arraycopy(part, 0, values, (int) (begin - from), part.length);
+    /**
+     * The weights of an adapter on some layers, as those of one on all layers. The others' A and B are 0, and get no
+     * gradient.
+     *
+     * @param narrow the weights of the adapter on some layers
+     * @param own its parameters
+     * @param padded the parameters of the adapter on all layers
+     */
+    private record PaddedAdapter(InitialWeights narrow, List<Parameter> own, List<Parameter> padded)
+            implements InitialWeights {
+        @Override
+        public float[] read(long from, int length) {
+            Map<String, Long> offsets = own.stream().collect(Collectors.toMap(Parameter::name, Parameter::offset));
+            float[] values = new float[length];
+            for (Parameter parameter : padded) {
+                long begin = Math.max(from, parameter.offset());
+                long end = Math.min(from + length, parameter.offset() + parameter.size());
+                Long offset = offsets.get(parameter.name());
+                if (begin < end && offset != null) {
+                    float[] part = narrow.read(offset + begin - parameter.offset(), (int) (end - begin));
+                    System.arraycopy(part, 0, values, (int) (begin - from), part.length);
+                }
             }
+            return values;
         }
-        return values;
     }
-}
 }

@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.apache.hadoop.fs.Path;
 import org.waggle.common.checkpoint.CheckpointStore;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.data.Seed;
@@ -31,7 +30,6 @@ import org.waggle.executor.model.peft.AdapterConfig;
 import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.policy.ValueHead;
 import org.waggle.executor.model.unread.GenerationSettings;
-import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /** Opens and validates a recipe's models. */
 public final class Models {

@@ -17,7 +17,9 @@ final class EndOfText {
         return ended;
     }
 
-    /** As {@link #after}, but drops whitespace after a final EOS, which is never generated, instead of adding another. */
+    /**
+     * As {@link #after}, but drops whitespace after a final EOS, which is never generated, instead of adding another.
+     */
     static int[] afterTrained(Tokenizer tokenizer, int[] tokens) {
         int end = tokens.length;
         while (end > 0 && tokenizer.decodeVerbatim(new int[] {tokens[end - 1]}).isBlank()) {

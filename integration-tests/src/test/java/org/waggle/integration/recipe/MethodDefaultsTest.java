@@ -1,15 +1,18 @@
 package org.waggle.integration.recipe;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.common.recipe.CorrectionRecipe;
+import org.waggle.common.recipe.OptimizerRecipe;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.ReferenceRecipe;
@@ -56,6 +59,22 @@ class MethodDefaultsTest {
         assertThat(List.of(last("sft, dpo", LORA), last("dpo, dpo", LORA), last("dpo", "models.policy.adapter=kept")))
                 .extracting(PhaseRecipe::reference)
                 .containsOnly(new ReferenceRecipe.Initial());
+    }
+
+    @Test
+    void aShortPhaseOfDpoRaisesTheDefaultRateButNoGivenOrTunedOne() {
+        OptimizerRecipe usual = last("dpo").optimizer();
+
+        assertThat(Stream.of(10, 50, 250, 500, 5000).map(updates -> usual.peak(updates) / usual.learningRate()))
+                .zipSatisfy(
+                        List.of(10, 10, 2, 1, 1),
+                        (raised, expected) -> assertThat(raised).isCloseTo(expected, within(1e-9)));
+        assertThat(last("dpo", "phases[0].optimizer.learning-rate=3e-6")
+                        .optimizer()
+                        .peak(10))
+                .isEqualTo(3e-6);
+        assertThat(last("dpo", "tuning=halving").optimizer().usualUpdates()).isZero();
+        assertThat(last("tulu-dpo").optimizer().usualUpdates()).isZero();
     }
 
     @ParameterizedTest

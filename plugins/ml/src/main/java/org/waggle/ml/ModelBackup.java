@@ -1,6 +1,5 @@
 package org.waggle.ml;
 
-import org.waggle.executor.model.ModelMigration;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,6 +21,7 @@ import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.WarningKind;
 import org.waggle.common.weights.WeightFiles;
+import org.waggle.executor.model.ModelMigration;
 import org.waggle.executor.model.export.ModelExport;
 
 /**

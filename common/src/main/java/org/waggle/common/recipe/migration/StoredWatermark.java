@@ -3,10 +3,7 @@ package org.waggle.common.recipe.migration;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
-import org.waggle.common.warning.Warning;
-import org.waggle.common.warning.WarningKind;
 
 /**
  * Takes back a column's watermark that an earlier release moved into the future. Which of the rows below it were read
@@ -20,7 +17,8 @@ public record StoredWatermark(Predicate<String> isFuture) {
         if (!isFuture.test(stored.path("value").asText())) {
             return Optional.of(stored);
         }
-        return previous(stored).filter(before -> !isFuture.test(before.path("value").asText()));
+        return previous(stored)
+                .filter(before -> !isFuture.test(before.path("value").asText()));
     }
 
     /** Returns the watermark before the last run; empty if there was none, or it was not recorded. */

@@ -52,12 +52,22 @@ record ImpliedDefaults(AutoValues recipe, SettingOverrides settings) {
                 .anyMatch(weight -> weight.origin().isStated())) {
             replaceDefault(phase, "objective.balanced", "false");
         }
+        if (YamlPath.at(phase, "optimizer.learning-rate")
+                        .filter(rate -> rate.origin().isStated())
+                        .isPresent()
+                || isTuned()) {
+            replaceDefault(phase, "optimizer.usual-updates", "0");
+        }
         // In transformers, the schedule with a warmup is constant_with_warmup.
         if (settings.of(Setting.SCHEDULE)
                 .filter(option -> SettingValues.is(option.value(), "constant"))
                 .isPresent()) {
             replaceDefault(phase, WARM_UP, "0");
         }
+    }
+
+    private boolean isTuned() {
+        return recipe.at("tuning.type").filter(type -> !type.equals("none")).isPresent();
     }
 
     private static void replaceDefault(YamlNode phase, String path, String value) {

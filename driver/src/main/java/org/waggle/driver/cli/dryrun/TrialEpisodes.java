@@ -67,9 +67,8 @@ public record TrialEpisodes(OptionalInt count, Storage storage, Log log) {
                 ? Optional.empty()
                 : obstacle(recipe, first.get().model());
         if (obstacle.isPresent()) {
-            log.accept(
-                    "episodes: none played, because %s; --episodes %d looks for failing tools"
-                            .formatted(obstacle.get(), SHORT_EPISODES));
+            log.accept("episodes: none played, because %s; --episodes %d looks for failing tools"
+                    .formatted(obstacle.get(), SHORT_EPISODES));
             return;
         }
         log.accept(

@@ -79,8 +79,9 @@ public final class GenerateCommand implements Callable<Integer> {
     @Parameters(
             arity = "0..*",
             paramLabel = "[RUN|DIR] PROMPT",
-            description = "A model folder, a Hub id, or a run folder (uses its final model), unless --model is set;"
-                    + " then the prompts, which are formatted as in training, or with a published model's chat template.")
+            description =
+                    "A model folder, a Hub id, or a run folder (uses its final model), unless --model is set;"
+                            + " then the prompts, which are formatted as in training, or with a published model's chat template.")
     private List<String> words = List.of();
 
     @Option(
@@ -89,7 +90,10 @@ public final class GenerateCommand implements Callable<Integer> {
             description = "Model folder, Hub id or run folder; alternative to the first argument.")
     private @Nullable String model;
 
-    @Option(names = "--prompt", paramLabel = "TEXT", description = "Plain text to continue, without a chat template; may be repeated.")
+    @Option(
+            names = "--prompt",
+            paramLabel = "TEXT",
+            description = "Plain text to continue, without a chat template; may be repeated.")
     private List<String> prompts = List.of();
 
     @Option(

@@ -4,7 +4,6 @@ import static org.apache.spark.sql.functions.max;
 import static org.apache.spark.sql.functions.not;
 
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -35,10 +34,9 @@ record NewRows(NewDataRecipe.Column rule, Instant now) {
     Taken since(Optional<Watermark> stored, Dataset<Row> all) {
         stored.ifPresent(before -> before.requireBy(by()));
         WatermarkColumn column = WatermarkColumn.of(all, rule.name(), now);
-        StoredWatermark migration =
-                new StoredWatermark(value -> isFuture(column.at(value), all.sparkSession()));
-        Optional<Watermark> watermark = stored.flatMap(before -> migration.migrated(before.json()))
-                .map(json -> Watermark.parse(json, by()));
+        StoredWatermark migration = new StoredWatermark(value -> isFuture(column.at(value), all.sparkSession()));
+        Optional<Watermark> watermark =
+                stored.flatMap(before -> migration.migrated(before.json())).map(json -> Watermark.parse(json, by()));
         Column isNew = watermark
                 .map(before -> not(column.isUntil(before.value())))
                 .orElse(column.value().isNotNull());

@@ -19,7 +19,9 @@ record PartitionFiles(String name, String value, List<FileStatus> files) {
             return files;
         }
         Set<String> read = read(watermark);
-        return files.stream().filter(file -> SeriesMigration.lacks(read, key(file))).toList();
+        return files.stream()
+                .filter(file -> SeriesMigration.lacks(read, key(file)))
+                .toList();
     }
 
     /** Returns whether files were replaced, as by compaction. The added ones then repeat rows that were read. */

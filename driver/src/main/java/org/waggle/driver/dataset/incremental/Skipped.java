@@ -31,7 +31,8 @@ public record Skipped(long lateRows, long nullRows, long futureRows, List<String
     /** Reads what a run skipped from its data folder. */
     public static Skipped of(Storage storage, Path data) {
         Path file = new Path(data, NAME);
-        return SeriesMigration.skipped(storage, file, () -> Storage.reading(file, () -> JSON.readValue(storage.read(file), Skipped.class)));
+        return SeriesMigration.skipped(
+                storage, file, () -> Storage.reading(file, () -> JSON.readValue(storage.read(file), Skipped.class)));
     }
 
     void write(Storage storage, Path data) {

@@ -29,7 +29,8 @@ record RequiredNames(RowTask settings, Consumers.OfSplit consumers) {
         if (settings.preprocessing() instanceof Preprocessing.Trl
                 || RenderedChat.marker(problem.prompt()).isPresent()
                 || Prefill.isIn(problem.chat())) {
-            throw new BadRow("its tests need the name '%s' (add it to the prompt, which is used as it is)", hidden.get(0));
+            throw new BadRow(
+                    "its tests need the name '%s' (add it to the prompt, which is used as it is)", hidden.get(0));
         }
         String sentence = "Your code must define `%s`.".formatted(String.join("` and `", hidden));
         Chat chat = problem.chat().isEmpty() ? problem.chat() : Chats.appended(problem.chat(), "\n\n", sentence);

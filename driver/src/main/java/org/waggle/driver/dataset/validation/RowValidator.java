@@ -167,7 +167,8 @@ public record RowValidator(
         try {
             SortedSet<String> absent = new RequiredColumnsCheck(settings, required).check(row, problem, isHeldOut);
             Split own = isHeldOut ? Split.HELD_OUT : Split.TRAIN;
-            fitted = fitted(row, new RequiredNames(settings, required.consumers().of(own)).addedTo(problem), own);
+            fitted =
+                    fitted(row, new RequiredNames(settings, required.consumers().of(own)).addedTo(problem), own);
             if (fitted.excess().isEmpty()) {
                 RowStatus status = isHeldOut ? RowStatus.HELD_OUT : trainingStatus(problem);
                 observers.lengths().accept(fitted.length().total());

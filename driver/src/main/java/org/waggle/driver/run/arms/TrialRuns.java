@@ -1,7 +1,5 @@
 package org.waggle.driver.run.arms;
 
-import com.google.common.collect.Sets;
-import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -37,10 +35,6 @@ import org.waggle.driver.train.script.ScriptChannel;
 
 /** Trains the trials of a tuned run, each in a folder below the run's, with the run's data, code and lease. */
 final class TrialRuns {
-    /** The warnings that tell how training goes, and not how the run is set up. */
-    private static final Set<WarningKind> OF_TRAINING = Sets.union(
-            EnumSet.range(WarningKind.CONSTANT_REWARD, WarningKind.TRACKER_FAILURE), Set.of(WarningKind.NO_UPDATE));
-
     private static final String PREFIX = "trial-";
 
     private final TunedRun run;
@@ -80,7 +74,9 @@ final class TrialRuns {
 
     /** Trackers and the strict rule on training's warnings apply to the chosen trial, once the run continues it. */
     static Recipe asTrial(Recipe recipe) {
-        Stream<String> ofTraining = OF_TRAINING.stream().map(WarningKind::id);
+        Stream<String> ofTraining = Stream.of(WarningKind.values())
+                .filter(WarningKind::isOfTraining)
+                .map(WarningKind::id);
         List<String> allowed =
                 Stream.concat(recipe.warnings().allow().stream(), ofTraining).toList();
         WarningsRecipe rule = recipe.warnings().strict() ? new WarningsRecipe(true, allowed) : recipe.warnings();

@@ -5,7 +5,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.waggle.driver.run.input.CodeVersions.Version;
 
-/** Earlier releases numbered no versions of a run's code, so their scores count as those of the code that trained last. */
+/**
+ * Earlier releases numbered no versions of a run's code, so their scores count as those of the code that trained last.
+ */
 final class CodeMigration {
     private CodeMigration() {}
 
@@ -15,7 +17,8 @@ final class CodeMigration {
             return stored;
         }
         SortedMap<String, String> hashes = new TreeMap<>();
-        history.entries().forEach(entry -> hashes.put(entry.key(), CodeVersions.hash(entry.functions() + entry.sha256())));
+        history.entries()
+                .forEach(entry -> hashes.put(entry.key(), CodeVersions.hash(entry.functions() + entry.sha256())));
         return List.of(new Version(hashes));
     }
 }

@@ -19,15 +19,9 @@ import org.waggle.common.warning.Log;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.snapshot.RowSample;
 import org.waggle.driver.dataset.snapshot.SnapshotTask;
-import org.waggle.driver.dataset.tables.TableSnapshots;
-import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.observe.metrics.NumberText;
-import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.train.plan.Lengths;
-import org.waggle.executor.model.Models;
-import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.prompt.task.DerivedTask;
-import org.waggle.executor.prompt.task.Query;
 import org.waggle.executor.prompt.task.RowTask;
 
 /** Counts, before the first step, the usable rows of each phase whose schedule depends on passes over its data. */
@@ -94,22 +88,11 @@ public final class RowCounts {
                     .map(NodeRecipe::task)
                     .toList();
         }
-        if (isQuery(phase)) {
-            return List.of(phase.task());
-        }
-        ModelSpec model =
-                Models.ofRun(part, HadoopSettings.storage(spark), folder).get(0).spec();
-        Recipe bound = new TableSnapshots(spark, folder.tables(), Optional.empty(), log).bind(part);
-        return List.of(Datasets.opened(
-                spark, phase.task(), model, RequiredColumns.of(bound, phase), folder.dataOfPhase(phase.name()), log));
-    }
-
-    private static boolean isQuery(PhaseRecipe phase) {
-        return DerivedTask.source(phase.task()) instanceof Query;
+        return List.of(PhaseData.isQuery(phase) ? phase.task() : new PhaseData(spark, folder, log).opened(part, phase));
     }
 
     private static long count(PhaseRecipe phase, List<Task> tasks) {
-        if (isQuery(phase)) {
+        if (PhaseData.isQuery(phase)) {
             throw uncountable(phase, "its query has no rows until the phase begins");
         }
         List<Long> sizes = tasks.stream()

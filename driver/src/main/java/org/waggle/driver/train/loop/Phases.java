@@ -120,7 +120,9 @@ public final class Phases {
     private ExperienceSource source(Step step) {
         return sources.computeIfAbsent(step.phase().name(), name -> {
             RunContext own = tasks.of(step.phase());
-            weighted.put(name, LabelWeights.applied(own.spark(), step.phase(), own.recipe().task()));
+            weighted.put(
+                    name,
+                    LabelWeights.applied(own.spark(), step.phase(), own.recipe().task()));
             return Phase.of(step.phase()).experience(own, store, exchange);
         });
     }

@@ -27,7 +27,8 @@ public final class LabelWeights {
     }
 
     private static double desirableShare(JavaSparkContext spark, SnapshotTask rows) {
-        List<Integer> files = IntStream.range(0, rows.files(Split.TRAIN)).boxed().toList();
+        List<Integer> files =
+                IntStream.range(0, rows.files(Split.TRAIN)).boxed().toList();
         long desirable = spark.parallelize(files, files.size())
                 .flatMap(file -> rows.problems(Split.TRAIN, file).iterator())
                 .filter(problem -> !Labels.isNegative(problem.extra().getOrDefault(RowTask.LABEL, "")))

@@ -18,8 +18,6 @@ import org.waggle.executor.call.guard.Guarded;
 import org.waggle.executor.learn.gradient.ItemMaker;
 import org.waggle.executor.learn.gradient.MediaDemonstrationWorker;
 import org.waggle.executor.model.policy.MediaShape;
-import org.waggle.executor.prompt.task.DerivedTask;
-import org.waggle.executor.prompt.task.Query;
 
 /**
  * The run rules for a media model, which trains by SFT or on its own local rollouts, without a critic. Its examples
@@ -68,14 +66,6 @@ record MediaRunRules(MediaShape shape) implements RunRules {
     @Override
     public void requireRewardUse(Sampler sampler, String rewardName) {
         // The scores are saved with the outputs.
-    }
-
-    @Override
-    public List<PhaseRecipe> validatedEarly(Recipe recipe) {
-        // The start of a later phase is too late to find a corrupt image.
-        return recipe.phases().stream()
-                .filter(phase -> phase.hasOwnTask() && !(DerivedTask.source(phase.task()) instanceof Query))
-                .toList();
     }
 
     @Override

@@ -40,9 +40,6 @@ public sealed interface RunRules permits TextRunRules, MediaRunRules {
      */
     void requireRewardUse(Sampler sampler, String rewardName);
 
-    /** Returns the phases whose own data are validated before step 1, and not only when they begin. */
-    List<PhaseRecipe> validatedEarly(Recipe recipe);
-
     /** Returns the converter from a task's demonstrations to SFT items. */
     ItemMaker demonstrations(Guarded<Task> task, Seed seed);
 

@@ -47,11 +47,6 @@ record TextRunRules(TextShape shape) implements RunRules {
     }
 
     @Override
-    public List<PhaseRecipe> validatedEarly(Recipe recipe) {
-        return List.of();
-    }
-
-    @Override
     public ItemMaker demonstrations(Guarded<Task> task, Seed seed) {
         return new DemonstrationWorker(task, seed, shape);
     }

@@ -27,7 +27,7 @@ public record LearningRate(double peak, ScheduleRecipe schedule, long updates) i
 
     /** Returns the learning rate schedule of a phase. */
     public static LearningRate of(OptimizerRecipe optimizer, long updates) {
-        return new LearningRate(optimizer.learningRate(), optimizer.schedule(), updates);
+        return new LearningRate(optimizer.peak(updates), optimizer.schedule(), updates);
     }
 
     /** Returns the learning rate of an update, given its zero-based index within the phase. */

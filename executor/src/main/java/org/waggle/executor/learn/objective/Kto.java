@@ -40,7 +40,8 @@ public record Kto(
         double undesirableWeight,
 
         @Default("true")
-        @Doc("Whether the weights are scaled so that both labels of a dataset count equally; false if you set a weight.")
+        @Doc(
+                "Whether the weights are scaled so that both labels of a dataset count equally; false if you set a weight.")
         boolean balanced,
 
         @Default("true")
@@ -94,7 +95,12 @@ public record Kto(
         }
         // The mean weight of a row stays the same, and with it the scale of the loss.
         return new Kto(
-                beta, desirableWeight / (2 * share), undesirableWeight / (2 - 2 * share), false, klBaseline, klBatchSize);
+                beta,
+                desirableWeight / (2 * share),
+                undesirableWeight / (2 - 2 * share),
+                false,
+                klBaseline,
+                klBatchSize);
     }
 
     @Override

@@ -75,9 +75,10 @@ public record LoraTargets(List<String> modules, Set<String> stacked) {
     /** Returns a warning if PEFT, which fuses two projections of each expert, refuses these targets. */
     public Optional<Warning> hint(List<String> targets) {
         return hasExperts() && stacked.isEmpty() && targets.contains("gate_proj") != targets.contains("up_proj")
-                ? Optional.of(WarningKind.UNPAIRED_EXPERT_TARGETS.of(
-                        "PEFT with transformers 5 cannot load an adapter on only one of the experts' gate_proj and"
-                                + " up_proj (target both or neither, or accept that only the merged model opens there)"))
+                ? Optional.of(
+                        WarningKind.UNPAIRED_EXPERT_TARGETS.of(
+                                "PEFT with transformers 5 cannot load an adapter on only one of the experts' gate_proj and"
+                                        + " up_proj (target both or neither, or accept that only the merged model opens there)"))
                 : Optional.empty();
     }
 

@@ -21,8 +21,8 @@ public record UnreadWeights(Storage storage, Path folder) {
     private static final String CRITIC = "(critic/)?critic\\.safetensors";
 
     /** The same weights as pickles, in another precision, and in the layouts of Meta's and Mistral's own code. */
-    private static final Pattern BESIDE_MODEL = Pattern.compile(CRITIC
-            + "|model\\.(fp|bf)\\d+[^/]*|pytorch_model[^/]*\\.bin|consolidated[^/]*|openvino_[^/]*\\.bin");
+    private static final Pattern BESIDE_MODEL = Pattern.compile(
+            CRITIC + "|model\\.(fp|bf)\\d+[^/]*|pytorch_model[^/]*\\.bin|consolidated[^/]*|openvino_[^/]*\\.bin");
 
     /**
      * The adapter in each of its formats, TRL's copy of it as the reference policy, and full weights, which the

@@ -27,8 +27,7 @@ record WeightsSearch(Storage storage, Path folder) {
     private static final int MAX_ENTRIES = 2000;
     private static final int MAX_CONFIG_BYTES = 1 << 20;
 
-    private static final Pattern WEIGHTS =
-            Pattern.compile("[^.].*\\.(safetensors|bin|pt|pth|ckpt|npz|distcp)");
+    private static final Pattern WEIGHTS = Pattern.compile("[^.].*\\.(safetensors|bin|pt|pth|ckpt|npz|distcp)");
 
     /** What transformers' Trainer, Accelerate and verl save for resuming. */
     private static final Pattern TRAINING_STATE = Pattern.compile(
@@ -37,8 +36,8 @@ record WeightsSearch(Storage storage, Path folder) {
     private static final Pattern CONVERSIONS = Pattern.compile("onnx|openvino|coreml|metal|original");
 
     /** The checkpoints of Trainer and DeepSpeed, and the models that {@code waggle.trl} started from or replaced. */
-    private static final Pattern HISTORY =
-            Pattern.compile("(tmp-)?checkpoint-\\d+|last-checkpoint|global_step\\d+|(from-memory|replaced)-\\p{XDigit}+");
+    private static final Pattern HISTORY = Pattern.compile(
+            "(tmp-)?checkpoint-\\d+|last-checkpoint|global_step\\d+|(from-memory|replaced)-\\p{XDigit}+");
 
     /** Returns the files' paths relative to the folder, those nearest to it first. */
     List<String> files() {

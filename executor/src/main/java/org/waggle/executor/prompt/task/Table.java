@@ -1,9 +1,9 @@
 package org.waggle.executor.prompt.task;
 
-import org.waggle.common.checkpoint.StoredRun;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
+import org.waggle.common.checkpoint.StoredRun;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;

@@ -25,7 +25,8 @@ public final class RewardText {
         }
         Tokenizer tokenizer = TokenizerCache.prompts(model).tokenizer();
         return group.with(group.completions().stream()
-                .map(completion -> of(tokenizer, group.problem(), group.settings().stop(), completion))
+                .map(completion ->
+                        of(tokenizer, group.problem(), group.settings().stop(), completion))
                 .toList());
     }
 

@@ -10,9 +10,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Origin;
 import org.waggle.common.data.Problem;
-import org.waggle.executor.text.tokenizer.ReservedExtra;
 import org.waggle.common.data.StopReason;
 import org.waggle.common.data.TokenTrace;
+import org.waggle.executor.text.tokenizer.ReservedExtra;
 import org.waggle.executor.text.tokenizer.Tokenizer;
 
 class RewardTextTest {

@@ -106,8 +106,8 @@ public final class BetaScheduler implements Scheduler {
     }
 
     /**
-     * Returns the level that a step ends at. diffusers' DDIM goes back by a fixed number of timesteps; DDPM goes
-     * to its next timestep.
+     * Returns the level that a step ends at. diffusers' DDIM goes back by a fixed number of timesteps; DDPM goes to its
+     * next timestep.
      */
     @Override
     public Level reached(Level from, Level next, int steps) {

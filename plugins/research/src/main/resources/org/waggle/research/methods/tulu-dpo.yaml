@@ -7,7 +7,7 @@ status: experimental
 keys:
   type: pairs
   objective: {type: dpo, beta: 5, length-normalized: true}
-  optimizer: {learning-rate: auto 5e-7 at 4096}
+  optimizer: {learning-rate: auto 5e-7 at 4096, usual-updates: 0}
   task:
     type: query
     columns: {prompt: prompt, chosen: chosen, rejected: rejected}

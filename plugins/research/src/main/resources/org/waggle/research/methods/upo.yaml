@@ -7,7 +7,7 @@ status: experimental
 keys:
   type: pairs
   objective: {type: dpo, nll-coefficient: 0.1}
-  optimizer: {learning-rate: auto 5e-6 at 4096}
+  optimizer: {learning-rate: auto 5e-6 at 4096, usual-updates: 0}
   task:
     type: query
     columns: {prompt: prompt, chosen: chosen, rejected: rejected, chosen_probability: chosen_probability}

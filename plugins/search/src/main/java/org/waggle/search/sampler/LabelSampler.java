@@ -20,7 +20,8 @@ import org.waggle.search.branch.SearchBatch;
 @Doc("Constrains each completion to one of a list of labels, token by token.")
 public record LabelSampler(
         @Doc(LabelTrie.LABELS) List<String> labels,
-        @Default("{}") @Doc(GuidedSampler.SETTINGS) SamplingSettings settings) implements Sampler {
+        @Default("{}") @Doc(GuidedSampler.SETTINGS) SamplingSettings settings)
+        implements Sampler {
     public LabelSampler {
         LabelTrie.check(labels, settings);
         labels = List.copyOf(labels);

@@ -4,4 +4,4 @@ purpose: preference-optimization
 keys:
   type: pairs
   objective: {type: dpo, beta: 5, length-normalized: true}
-  optimizer: {learning-rate: auto 5e-7 at 4096}
+  optimizer: {learning-rate: auto 5e-7 at 4096, usual-updates: 0}

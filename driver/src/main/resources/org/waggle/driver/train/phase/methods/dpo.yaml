@@ -6,3 +6,4 @@ purpose: preference-optimization
 status: recommended
 keys:
   type: pairs
+  optimizer: {usual-updates: 500}
