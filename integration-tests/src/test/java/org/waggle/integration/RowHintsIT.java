@@ -134,7 +134,10 @@ class RowHintsIT {
     @Test
     void listsOfAnswersAndCompletionsAreReported() throws IOException {
         String task = file("a.jsonl", "{'question':'Hi','answer':['Ho','Hey']}");
-        assertThat(shown(task, "sft, " + GRPO, "rewards.r=exact-match")).contains("read as one text: column 'answer'");
+        assertThatThrownBy(() -> shown(task, "sft"))
+                .hasMessageContainingAll("column 'answer' is a list", "task.columns.completion=answer.0");
+        assertThat(shown(task, "sft", "task.columns={prompt: question, answer: answer}"))
+                .contains("read as one text: column 'answer'");
         assertThat(shown(file("b.jsonl", "{'instruction':'Hi','output':['Ho','No']}"), "sft"))
                 .contains("hint: lists or objects that are read as one text: column 'output'");
     }
@@ -230,12 +233,9 @@ class RowHintsIT {
     }
 
     @Test
-    void reasoningThatSftLeavesOutIsReported() throws IOException {
+    void sftTrainsOnTheSolutionBesideAnAnswer() throws IOException {
         String task = file("a.jsonl", "{'problem':'Hi','solution':'So 2','answer':'2','has_cot':true}");
-        assertThat(shown(task, "sft")).contains("hint: columns that are not read: solution (1 row, such as \"So 2\")");
-        assertThat(shown(task, "sft", "task.columns.prompt=problem", "task.columns.completion=solution"))
-                .doesNotContain("hint")
-                .endsWith("[[So 2<|im_end|>]]");
+        assertThat(shown(task, "sft")).doesNotContain("hint").endsWith("[[So 2<|im_end|>]]");
         assertThat(shown(task, GRPO)).doesNotContain("hint");
     }
 

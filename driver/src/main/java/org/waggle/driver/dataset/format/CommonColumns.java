@@ -16,6 +16,9 @@ final class CommonColumns {
 
     static final List<String> PROMPTS = List.of("prompt", "question", "problem", "instruction", "text", "query");
 
+    /** All of these answers are accepted, and SFT trains on the first. */
+    static final String SQUAD_ANSWERS = "answers.text";
+
     static final List<String> ANSWERS = List.of(
             "reward_model.ground_truth",
             "reward_spec.ground_truth",
@@ -23,7 +26,7 @@ final class CommonColumns {
             "ground_truth",
             "target",
             "solution",
-            "answers.text.0",
+            SQUAD_ANSWERS,
             "expected_answer");
 
     private CommonColumns() {}
@@ -31,6 +34,9 @@ final class CommonColumns {
     static void assign(Roles roles) {
         roles.assign(RowTask.ANSWER, ANSWERS.toArray(String[]::new));
         roles.assign(RowTask.COMPLETION, "completion", "response", "output");
+        if (roles.isIn(RowTask.ANSWER, SQUAD_ANSWERS)) {
+            roles.assign(RowTask.COMPLETION, SQUAD_ANSWERS + ".0");
+        }
         roles.assign(RowTask.SYSTEM, "system", "system_prompt", "system_message", REQUEST + "instructions");
         roles.assign(
                 RowTask.TEMPLATE_VARIABLES,

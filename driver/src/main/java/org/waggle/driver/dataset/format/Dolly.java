@@ -26,6 +26,9 @@ record Dolly() implements DatasetFormat {
         }
         if (roles.isIn(RowTask.PROMPT, "question")) {
             roles.assign(RowTask.CONTEXT, "instruction");
+            if (roles.schema().hasPassages()) {
+                roles.assign(RowTask.CONTEXT, RowTask.TEXT);
+            }
         }
     }
 

@@ -70,6 +70,9 @@ public record RowProblem(
             example.readImplicit(hasTemplate);
         }
         example.storeCompletions(extra);
+        if (!isSupervised && PromptCompletion.isOnlyForSft(settings)) {
+            extra.remove(RowTask.COMPLETION);
+        }
         AnswerChoices choices = AnswerChoices.of(row);
         String answer = answer(row, choices);
         String text = example.prompt().get(0).path(RowMessages.CONTENT).asText();
@@ -123,7 +126,10 @@ public record RowProblem(
 
     static String answer(RoleValues row, AnswerChoices choices) throws BadRow {
         JsonNode value = row.value(RowTask.ANSWER);
-        String answer = value.isMissingNode() ? "" : row.extracted(RowTask.ANSWER, RowValues.shown(value));
+        // SQuAD 2.0 lists no answer for a question that its passage leaves open.
+        boolean isMissing = value.isMissingNode()
+                || (value.isArray() && value.isEmpty() && row.column(RowTask.ANSWER).equals(CommonColumns.SQUAD_ANSWERS));
+        String answer = isMissing ? "" : row.extracted(RowTask.ANSWER, RowValues.shown(value));
         return choices.texts().isEmpty() ? answer : choices.answer(row, answer);
     }
 

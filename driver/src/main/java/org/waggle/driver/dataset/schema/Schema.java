@@ -48,6 +48,9 @@ public final class Schema implements Serializable {
     private final Map<String, Range> indices = new HashMap<>();
     private final Map<String, Integer> longestLists = new HashMap<>();
 
+    /** The rows whose {@code text} lacks their {@code question}, minus those whose {@code text} contains it. */
+    private long passages;
+
     private record Range(int min, int max) implements Serializable {
         Range and(Range other) {
             return new Range(Math.min(min, other.min), Math.max(max, other.max));
@@ -65,7 +68,29 @@ public final class Schema implements Serializable {
     /** Merges a row, or the {@link #samples} of another schema, into this one and returns it. */
     public Schema add(JsonNode row) {
         row.properties().forEach(column -> measure(column.getKey(), column.getValue()));
+        String text = text(row, "text");
+        String question = text(row, "question");
+        if (!text.isEmpty() && !question.isEmpty()) {
+            passages += text.contains(question) ? -1 : 1;
+        }
         return addTypes(row);
+    }
+
+    private static String text(JsonNode row, String name) {
+        for (Map.Entry<String, JsonNode> column : row.properties()) {
+            if (column.getKey().strip().equalsIgnoreCase(name)) {
+                return column.getValue().asText().strip();
+            }
+        }
+        return "";
+    }
+
+    /**
+     * Returns whether the column {@code text} holds a passage for the column {@code question}. A text that was made
+     * from the other columns contains the question, and would give the answer away.
+     */
+    public boolean hasPassages() {
+        return passages > 0;
     }
 
     /** Merges a row of placeholders, which show the columns' types but not their ranges, and returns this schema. */
@@ -99,6 +124,7 @@ public final class Schema implements Serializable {
     /** Merges the schema of further rows into this one. */
     public void addAll(Schema other) {
         merge(samples, other.samples, Integer.MAX_VALUE);
+        passages += other.passages;
         other.longestLists.forEach((column, length) -> longestLists.merge(column, length, Math::max));
         other.indices.forEach((column, range) -> indices.merge(column, range, Range::and));
     }

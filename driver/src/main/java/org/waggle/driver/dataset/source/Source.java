@@ -144,10 +144,13 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
                 List.of());
     }
 
-    /** Columns that every file must have. */
+    /** Columns that every file must have. A benchmark's file may have answers without the detected solutions. */
     private static Set<String> required(RowTask settings) {
+        boolean answersSuffice =
+                settings.hasDetectedColumns() && settings.columns().containsKey(RowTask.ANSWER);
         return settings.columns().entrySet().stream()
                 .filter(role -> !RowTask.isPromptPart(role.getKey()))
+                .filter(role -> !(answersSuffice && role.getKey().equals(RowTask.COMPLETION)))
                 .map(Map.Entry::getValue)
                 .filter(column -> !column.equals(ImageColumns.NO_PROMPT) && !ColumnTemplate.is(column))
                 .collect(Collectors.toCollection(TreeSet::new));

@@ -45,6 +45,9 @@ public final class TableSchemaInference {
     /** The number of rows sampled to infer a JSON column's type. */
     private static final int SAMPLED_ROWS = 10_000;
 
+    /** The number of rows sampled for {@link Schema#hasPassages}. */
+    private static final int SAMPLED_TEXTS = 100;
+
     private TableSchemaInference() {}
 
     /**
@@ -88,16 +91,25 @@ public final class TableSchemaInference {
         types.forEach(schema::addTypes);
         json.keySet().forEach(((ObjectNode) schema.samples())::putNull);
         if (!json.isEmpty()) {
-            rows.accept(table -> {
-                Source.Encoded encoded = encoded(table, List.copyOf(json.values()));
-                decode(
-                        selected(table.limit(SAMPLED_ROWS), encoded).toLocalIterator(),
-                        encoded.decoder(),
-                        schema::addTypes);
-            });
+            rows.accept(table -> sample(table, List.copyOf(json.values()), schema::addTypes));
+        }
+        List<String> texts = Stream.of("question", "text")
+                .flatMap(name -> schema.find(name).stream())
+                .filter(name -> schema.sample(name).equals(Schema.ANY_TEXT))
+                .toList();
+        if (texts.size() == 2) {
+            rows.accept(table -> sample(
+                    table.limit(SAMPLED_TEXTS),
+                    texts.stream().map(name -> table.schema().apply(name)).toList(),
+                    schema::add));
         }
         return new ColumnDetection(
                 schema, names -> rows.accept(table -> names.forEach(name -> measure(table, name, json, schema))));
+    }
+
+    private static void sample(Dataset<Row> rows, List<StructField> fields, Consumer<JsonNode> consumer) {
+        Source.Encoded encoded = encoded(rows, fields);
+        decode(selected(rows.limit(SAMPLED_ROWS), encoded).toLocalIterator(), encoded.decoder(), consumer);
     }
 
     private static Map<String, StructField> jsonColumns(List<StructType> types) {

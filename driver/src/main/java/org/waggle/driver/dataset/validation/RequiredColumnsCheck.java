@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.waggle.common.data.Problem;
@@ -16,6 +17,7 @@ import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.executor.prompt.task.Labels;
 import org.waggle.executor.prompt.task.RowTask;
 import org.waggle.executor.score.OwnRowsOnly;
+import org.waggle.executor.score.reward.answer.AcceptedAnswers;
 
 /** Finds a row's missing columns, and rejects the row if the recipe requires one of them. */
 public record RequiredColumnsCheck(RowTask settings, RequiredColumns required) implements Serializable {
@@ -113,6 +115,17 @@ public record RequiredColumnsCheck(RowTask settings, RequiredColumns required) i
                     settings.columns().containsKey(RowTask.MESSAGES)
                             ? "the conversation doesn't end with an assistant message that has text"
                             : lack(row, RowTask.ANSWER));
+        }
+        String column = settings.columns().getOrDefault(RowTask.ANSWER, RowTask.ANSWER);
+        if (settings.hasDetectedColumns()
+                && !AcceptedAnswers.listed(problem.answer()).isEmpty()
+                && ColumnPath.value(row, column).isArray()) {
+            Map<String, String> first = new TreeMap<>(settings.columns());
+            first.put(RowTask.COMPLETION, column + ".0");
+            throw new MissingRole(
+                    "column '%s' is a list, which may hold accepted answers or be the reply itself (to train on its"
+                            + " first item, use %s; to train on the list as JSON, leave out the completion)",
+                    column, ColumnHints.options(first));
         }
     }
 

@@ -105,6 +105,13 @@ class DatasetFormatsTest {
         {'query':'r','response':'a','rejected_response':'b','history':[['q','x']]} | preference | [U(q),A(x),U(r)] | {chosen=a, completion=a, rejected=b}
         {'prompt':'q','response':'a','rejected':false} | prompt-completion | q | {completion=a}
         {'context':[U(q)],'completions':[{'rank':1,'completion':[A(b)]},{'rank':0,'completion':[A(a)]}]} | UltraFeedback, conversational | [U(q)] | {chosen=a, rejected=b}
+        {'problem':'q','solution':'So 7','answer':'7'} | prompt-completion | q | {completion=So 7}
+        {'problem':'q','solution':['So 7'],'answer':'7'} | prompt-only | q | {}
+        {'question':'q','text':'c','answer':'a'} | prompt-only | c~~q | {}
+        {'question':'q','text':'Q: q A: a','answer':'a'} | prompt-only | q | {}
+        {'prompt':'t','summary':'s'} | prompt-completion | t | {completion=s}
+        {'text':'t','summary':'s'} | prompt-completion | t | {completion=s}
+        {'question':'q','context':'c','answers':{'text':['a','b']}} | prompt-completion | c~~q | {completion=a}
         {'problem':'q','generated_solution':'a','expected_answer':'7'} | prompt-completion | q | {completion=a}
         {'instruction':'q','completions':[{'response':'m','overall_score':5},{'response':'b','overall_score':2},{'response':'a','overall_score':9}]} | UltraFeedback | q | {chosen=a, rejected=b}
         """)
@@ -156,6 +163,7 @@ class DatasetFormatsTest {
                 "{'question':'q','options':{'A':'oak','B':'tin','C':'ash'},'answer':'tin','answer_idx':'B'}",
                 "{'question':'q','choices':{'text':['oak','tin','ash'],'label':['1','2','3']},'answerKey':'2'}",
                 "{'question':{'stem':'q','choices':[{'text':'oak','label':'A'},{'text':'tin','label':'B'},{'text':'ash','label':'C'}]},'answerKey':'B'}",
+                "{'question':'q','choices':['oak','tin','ash'],'answer':1,'solution':'A metal.'}",
                 "{'ctx':'q','endings':['oak','tin','ash'],'label':'1'}",
                 "{'Question':'q','A':'oak','B':'tin','C':'ash','D':null,'Answer':'b'}",
                 "{'sentence':'q','option1':'oak','option2':'tin','option3':'ash','answer':'2'}",
