@@ -50,6 +50,24 @@ public final class TableFolders {
         return new TableFolders(storage, List.of(folder), listed(storage, own).toList());
     }
 
+    /**
+     * Returns a warning for each table that some of these files belong to. Naming its files is the way to read them
+     * whatever the log says, so none is refused.
+     */
+    public static List<Warning> ofNamedFiles(Storage storage, List<FileStatus> files) {
+        List<Path> parents = paths(files).map(Path::getParent).distinct().toList();
+        Stream<Path> own = parents.stream()
+                .filter(folder -> !folder.getName().contains("="))
+                .flatMap(folder -> Stream.of(TableFormat.values()).map(format -> format.logIn(folder)));
+        return new TableFolders(storage, parents, listed(storage, own).toList())
+                .tables.values().stream()
+                        .map(table -> WarningKind.TABLE_READ_AS_FILES.of(
+                                ("%s, but its files are named, which may hold deleted, replaced and uncommitted rows"
+                                                + " (give the table's folder or name instead)")
+                                        .formatted(table.described())))
+                        .toList();
+    }
+
     private static Stream<Path> logsAbove(List<Path> folders) {
         return folders.stream()
                 .flatMap(TableFolders::ancestry)

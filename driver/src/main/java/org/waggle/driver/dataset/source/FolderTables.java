@@ -14,7 +14,7 @@ import org.waggle.driver.dataset.lake.ConnectedTable;
 import org.waggle.driver.dataset.lake.TableFolders;
 import org.waggle.driver.dataset.layout.DataFile;
 
-/** The Delta, Iceberg and Hudi tables among a dataset's folders. A path that matches only files has none. */
+/** The Delta, Iceberg and Hudi tables among a dataset's folders. Files that a path matches are read as files. */
 record FolderTables(DataFiles finder, String path, TableFolders tables) {
     static FolderTables of(DataFiles finder, String path) {
         return new FolderTables(finder, path, finder.tables(path));
@@ -49,14 +49,17 @@ record FolderTables(DataFiles finder, String path, TableFolders tables) {
      * @throws RunException if a table cannot be read like that
      */
     List<Warning> asPlainFiles() {
-        return tables.isEmpty()
-                ? List.of()
-                : tables.asPlainFiles("data " + path, DataFiles.data(finder.list(path)), FolderTables::otherwise);
+        if (!tables.isEmpty()) {
+            return tables.asPlainFiles("data " + path, DataFiles.data(finder.list(path)), FolderTables::otherwise);
+        }
+        return TableFolders.ofNamedFiles(
+                finder.storage(),
+                finder.matches(path).stream().filter(FileStatus::isFile).toList());
     }
 
     private static String otherwise(String folder, String format) {
         return ("pass spark.read.format(\"%s\").load(\"%s\"), or set task: {type: table, name: TABLE}; to"
-                        + " read all files anyway, use a pattern that matches them")
+                        + " read all files anyway, use a pattern that matches them, and allow table-read-as-files")
                 .formatted(format, folder);
     }
 }

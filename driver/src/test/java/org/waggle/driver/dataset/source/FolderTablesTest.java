@@ -53,7 +53,18 @@ class FolderTablesTest {
                     .isInstanceOf(RunException.class)
                     .hasMessageContaining("/lake/sales is a table in the %s format", format);
         }
-        assertThat(warnings("lake/sales/" + partition + "/*.parquet")).isEmpty();
+        assertThat(warnings("lake/sales/" + partition + "/*.parquet"))
+                .extracting(Warning::name)
+                .containsExactly("table-read-as-files");
+    }
+
+    @Test
+    void theFilesOfAnUnpartitionedTableAreRecognized() throws IOException {
+        write("sales/_delta_log/00000000000000000000.json", "{\"remove\":{\"path\":\"a.parquet\"}}");
+        write("sales/a.parquet", "");
+
+        assertThat(warnings("sales/*.parquet")).singleElement().matches(warning -> warning.message()
+                .contains("sales is a table in the delta format, but its files are named"));
     }
 
     @Test
