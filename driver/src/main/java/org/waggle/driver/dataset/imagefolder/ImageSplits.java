@@ -23,9 +23,13 @@ import org.waggle.driver.dataset.layout.SplitName.Kind;
 final class ImageSplits {
     private static final Pattern SEVERAL_WORDS = Pattern.compile("(?s)\\P{L}*+\\p{L}++\\P{L}++\\p{L}.*");
 
+    /** A shard's number, or a generic word. */
+    private static final Pattern CONTAINER = Pattern.compile("(?i)|0[0-9]{4}|images?|imgs?|photos|data");
+
     private final Set<List<String>> parentsOfClasses;
     private final boolean usesFileNames;
     private final boolean hasClassesAboveSplits;
+    private final boolean hasClasses;
     private final Map<SplitName, Use> uses;
 
     /** Infers the splits from the paths of all images, relative to the dataset's folder. */
@@ -36,6 +40,7 @@ final class ImageSplits {
                                 splitFolder(name) < 0 && ofFileName(name).isPresent())
                 && images.stream().map(ImageSplits::ofFileName).distinct().count() > 1;
         hasClassesAboveSplits = images.stream().map(this::aboveSplit).distinct().count() > 1;
+        hasClasses = !images.stream().map(this::subfolder).allMatch(CONTAINER.asMatchPredicate());
         uses = FolderLayout.uses(images.stream().map(this::of).collect(Collectors.toSet()));
     }
 
@@ -58,8 +63,12 @@ final class ImageSplits {
         return of(name).name().isEmpty() && new SplitName(ImageNames.fileName(name)).isHeldOut();
     }
 
-    /** Returns the name of an image's subfolder, unless that is a split; empty if there is none. */
+    /** Returns the name of an image's subfolder; empty if that is a split, or all have names such as "images". */
     String label(String name) {
+        return hasClasses ? subfolder(name) : "";
+    }
+
+    private String subfolder(String name) {
         List<String> folders = folders(name);
         if (splitFolder(name) < folders.size() - 1) {
             return folders.get(folders.size() - 1);

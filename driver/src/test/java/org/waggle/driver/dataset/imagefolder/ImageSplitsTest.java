@@ -19,6 +19,8 @@ class ImageSplitsTest {
         train_images/a.png, test_images/b.png, c.png   | TRAIN:, HELD_OUT:, OTHER_SPLIT:
         train_1.png, test_1.png                        | TRAIN:, HELD_OUT:
         train_station.png, test.png, a.png             | TRAIN:, TRAIN:, TRAIN:
+        images/a.png, 00000/b.png                      | TRAIN:, TRAIN:
+        photos/a.png, paintings/b.png                  | TRAIN:photos, TRAIN:paintings
         test.png                                       | TRAIN:
         """)
     void pathsGiveSplitsAndLabels(String paths, String expected) {

@@ -103,7 +103,7 @@ class ImageLookTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         10_sks/a.png                                     | such as '10_sks'
-        images/a.png                                     | such as 'images'
+        images/a.png cat/b.png                           | such as 'images'
         train/a.png annotations/captions_train.json      | annotations/captions_train.json is not read
         cat/a.png 7/b.png README.txt                     |
         10_sks/a.png 10_sks/a.txt 10_sks/a.json          |
