@@ -1,6 +1,8 @@
 package org.waggle.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.waggle.integration.DataPreview.GRPO;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -100,6 +102,8 @@ class EveryRowIT {
         "json, split, train/test/train, 40, 20",
         "csv, Split, Training/TEST/, 40, 20",
         "parquet, data_split, train/validation/test, 20, 20",
+        "json, set, train/test/train, 40, 20",
+        "parquet, subset, train/test/web-dev, 40, 20",
         "orc, split, train/dev/val, 20, 40"
     })
     void rowsThatAColumnMarksAreNeverTrainedOn(String format, String column, String marks, int trained, int heldOut)
@@ -144,6 +148,82 @@ class EveryRowIT {
                 .option("header", true)
                 .save(path.toString());
         return path;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"60, false", "8, false", "60, true"})
+    void theTurnsOfAConversationShareASplit(int conversations, boolean hasHistory) throws IOException {
+        data.file("a.jsonl", turns(conversations, "Topic #", hasHistory));
+
+        data.shown("{path: '%s'}".formatted(folder.resolve("a.jsonl")), "sft");
+
+        assertThat(counts(rows(Split.HELD_OUT).stream()
+                        .map(row -> RowFactory.create(row.get(1)))
+                        .toList()))
+                .isNotEmpty()
+                .allSatisfy((reply, turns) -> assertThat(turns).isEqualTo(3));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", ", held-out: 0.9"})
+    void conversationsThatAllOpenAlikeAreSplitByRow(String keys) throws IOException {
+        data.file("a.jsonl", turns(60, "Hi", false));
+
+        data.shown("{path: '%s'%s}".formatted(folder.resolve("a.jsonl"), keys), "sft");
+
+        assertThat(rows(Split.HELD_OUT)).isNotEmpty();
+        assertThat(rows(Split.TRAIN)).isNotEmpty();
+    }
+
+    /** Returns a row for each of three turns. Every reply is the number of its conversation. */
+    private static String[] turns(int conversations, String opening, boolean hasHistory) {
+        List<String> rows = new ArrayList<>();
+        for (int i = 0; i < conversations; i++) {
+            List<String> messages = new ArrayList<>();
+            for (String question : List.of(opening.replace("#", String.valueOf(i)), "And?", "Why?")) {
+                String pair = "{'role':'user','content':'%s'},{'role':'assistant','content':'No. %d'}";
+                String history = "{'prompt':'%s','completion':'No. %d','history':[%s]}"
+                        .formatted(question, i, String.join(",", messages));
+                messages.add(pair.formatted(question, i));
+                rows.add(hasHistory ? history : "{'messages':[%s]}".formatted(String.join(",", messages)));
+            }
+        }
+        return rows.toArray(String[]::new);
+    }
+
+    @Test
+    void aWordInOneNameDoesNotDiscardTheOtherFiles() throws IOException {
+        for (String name : List.of("a/sleep", "a/strength_training", "b/all", "b/sums_train", "b/sums_test")) {
+            data.file(name + ".jsonl", "{'prompt':'%s','completion':'1'}".formatted(name));
+        }
+
+        assertThatThrownBy(() -> data.shown("{path: '%s/a'}".formatted(folder), "sft"))
+                .hasMessageContainingAll("would leave out sleep.jsonl", "/a/*.jsonl'");
+        assertThat(data.shown("{path: '%s/a/*.jsonl'}".formatted(folder), "sft")).contains("2 rows");
+        assertThat(data.shown("{path: '%s/b'}".formatted(folder), "sft")).contains("1 to train on");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Ann has 2., Ann has 2.~~How many?", "Q: How many? A: 2, How many?"})
+    void aTablesTextIsAPassageUnlessItWasMadeFromTheQuestion(String text, String prompt) throws IOException {
+        data.file("a.jsonl", "{'question':'How many?','text':'%s','answer':'2'}".formatted(text));
+
+        data.shown(data.asParquet("a.jsonl", "a.parquet"), "sft");
+
+        assertThat(prompts(rows(Split.TRAIN))).containsExactly(prompt.replace('~', '\n'));
+    }
+
+    @Test
+    void rlNeedsNoSolutionsAndAcceptsEveryAnswer() throws IOException {
+        data.file("a.jsonl", "{'problem':'A','solution':'%s','answer':'1'}".formatted("z ".repeat(5000)));
+        data.file("b.jsonl", "{'problem':'B','answer':'2'}");
+        data.asParquet("a.jsonl", "a.parquet");
+        data.asParquet("b.jsonl", "b.parquet");
+        String task = "{path: '%1$s/a.parquet', held-out: '%1$s/b.parquet'}".formatted(folder);
+        String squad = data.file("c.jsonl", "{'question':'Q','context':'C','answers':{'text':['a','b']}}");
+
+        assertThat(data.shown(task, GRPO, "rewards.r=math")).contains("1 to train on, 1 held out");
+        assertThat(data.shown(squad, GRPO, "rewards.r=exact-match")).contains("[\"a\",\"b\"]");
     }
 
     @Test

@@ -29,7 +29,6 @@ import org.waggle.common.spi.Task;
 record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, ResolutionContext context) {
     private static final int CORES_PER_LANE = 8;
     private static final long PARAMETERS_PER_SHARD = 16_000_000;
-    private static final double HELD_OUT_SHARE = 0.05;
     private static final int CUT_TOKENS = 1024;
 
     /** Returns the key's resolved value, or empty if the user must set it. */
@@ -151,7 +150,7 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
         if (folder.isEmpty()) {
             boolean isTiny = path(key).stream()
                     .flatMapToLong(path -> context.rows(path, siblingValue("format", key)).stream())
-                    .anyMatch(rows -> rows * HELD_OUT_SHARE < 1);
+                    .anyMatch(rows -> rows * Split.HELD_OUT_SHARE < 1);
             return plain(isTiny ? "0" : "marked", key);
         }
         YamlNode.Mapping files = ShortForms.map("type", plain("files", key));

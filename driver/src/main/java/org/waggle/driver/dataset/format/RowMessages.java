@@ -6,9 +6,11 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.waggle.common.data.Chat;
+import org.waggle.common.data.Problem;
 import org.waggle.common.storage.CellJson;
 import org.waggle.common.storage.Json;
 import org.waggle.driver.dataset.schema.BadRow;
@@ -127,6 +129,27 @@ public final class RowMessages {
     /** Whether a conversation has an assistant turn. */
     public static boolean hasAssistantTurn(Chat chat) {
         return Json.elements(messages(chat)).anyMatch(message -> is(message, ASSISTANT));
+    }
+
+    /** Returns the problem that a row with only the first turn would give; empty if the prompt has no earlier reply. */
+    public static Optional<Problem> opening(Problem problem, RowTask settings) {
+        JsonNode chat = CellJson.parsed(JsonNodeFactory.instance.textNode(problem.chat().json()));
+        ArrayNode opening = JsonNodeFactory.instance.arrayNode();
+        boolean isAsked = false;
+        for (JsonNode message : chat.path(RowTask.MESSAGES)) {
+            if (isAsked && is(message, ASSISTANT)) {
+                // Without a history, a text prompt is no conversation.
+                boolean isText = settings.columns().containsKey(RowTask.PROMPT) && opening.size() == 1 && chat.size() == 1;
+                Chat first = isText
+                        ? Chat.NONE
+                        : new Chat(((ObjectNode) chat).set(RowTask.MESSAGES, opening).toString());
+                return Optional.of(new Problem(
+                        problem.id(), opening.get(0).path(CONTENT).asText(), first, problem.answer(), problem.extra()));
+            }
+            isAsked |= is(message, USER);
+            opening.add(message);
+        }
+        return Optional.empty();
     }
 
     private static JsonNode messages(Chat chat) {

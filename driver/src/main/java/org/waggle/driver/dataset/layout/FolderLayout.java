@@ -44,9 +44,10 @@ public record FolderLayout(DataFormat format, List<Config> declared) {
                 .toList();
         Optional<Config> config = config(data);
         Map<String, SplitName> splits = new HashMap<>();
+        Function<String, SplitName> named = SplitName.among(data);
         for (String name : data) {
             config.map(chosen -> chosen.split(name))
-                    .orElseGet(() -> Optional.of(SplitName.of(name)))
+                    .orElseGet(() -> Optional.of(named.apply(name)))
                     .ifPresent(split -> splits.put(name, split));
         }
         Map<SplitName, Use> uses = uses(Set.copyOf(splits.values()));
@@ -69,7 +70,8 @@ public record FolderLayout(DataFormat format, List<Config> declared) {
      * @param names the path of each file below the folder that holds all matches
      */
     public static List<DataFile> assignMatches(List<DataFile> files, Function<DataFile, String> names) {
-        Function<DataFile, SplitName> split = names.andThen(SplitName::of);
+        Function<DataFile, SplitName> split =
+                names.andThen(SplitName.among(files.stream().map(names).toList()));
         Set<SplitName> splits = files.stream().map(split).collect(Collectors.toSet());
         if (splits.stream().allMatch(SplitName::isHeldOut)) {
             return files;

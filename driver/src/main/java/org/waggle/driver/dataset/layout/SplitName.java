@@ -5,9 +5,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.waggle.executor.prompt.task.HeldOut;
 
 /**
  * The split that a file belongs to, by the naming conventions of Hugging Face datasets.
@@ -17,6 +21,7 @@ import java.util.stream.Stream;
 public record SplitName(String name) {
     private static final Pattern SHARD = Pattern.compile("(?:^|/)(\\w+)-[0-9]{5}-of-[0-9]{5}[^/]*$");
     private static final Pattern SEPARATORS = Pattern.compile("[-._ =0-9]+");
+    private static final Pattern PARTITION = Pattern.compile("(?<![^/])([^/=]+)=([^/]*)/");
     private static final Pattern HOLD_OUT = Pattern.compile("(?i)h[eo]ld[-_ ]?out");
 
     /** The standard splits, each with its keywords. */
@@ -35,6 +40,22 @@ public record SplitName(String name) {
         public String standardName() {
             return name().toLowerCase(Locale.ROOT);
         }
+    }
+
+    /**
+     * Returns the reader of splits for the relative paths of a dataset. A folder {@code key=value} names a split only if
+     * its key is a name for splits, or all values of that key name one: {@code domain=train} may be about railways.
+     */
+    static Function<String, SplitName> among(List<String> paths) {
+        Set<String> otherKeys = paths.stream()
+                .flatMap(path -> PARTITION.matcher(path).results())
+                .filter(folder -> !HeldOut.Marked.namesSplits(folder.group(1))
+                        && kind(folder.group(2)).isEmpty())
+                .map(folder -> folder.group(1))
+                .collect(Collectors.toSet());
+        return path -> of(PARTITION
+                .matcher(path)
+                .replaceAll(folder -> otherKeys.contains(folder.group(1)) ? "" : "$0"));
     }
 
     /** Reads the split from a relative path: a shard's prefix, else the innermost folder, else the file name. */
@@ -63,6 +84,15 @@ public record SplitName(String name) {
         return kind(name);
     }
 
+    /** Returns the words of the name that are no keywords: {@code web} for {@code web-dev}. */
+    public List<String> otherWords() {
+        return words(name).filter(word -> !word.isEmpty() && kind(word).isEmpty()).toList();
+    }
+
+    private static Stream<String> words(String text) {
+        return SEPARATORS.splitAsStream(HOLD_OUT.matcher(text).replaceAll("holdout"));
+    }
+
     /** Returns whether this is a validation or test split. */
     public boolean isHeldOut() {
         return kind().filter(kind -> kind != Kind.TRAIN).isPresent();
@@ -73,8 +103,7 @@ public record SplitName(String name) {
      * split.
      */
     private static Optional<Kind> kind(String text) {
-        return SEPARATORS
-                .splitAsStream(HOLD_OUT.matcher(text).replaceAll("holdout"))
+        return words(text)
                 .flatMap(word -> Stream.of(Kind.values())
                         .filter(kind -> kind.keywords.matcher(word).matches()))
                 .reduce((earlier, later) -> later);

@@ -21,6 +21,7 @@ import org.waggle.driver.dataset.validation.RowSplit;
 import org.waggle.driver.dataset.validation.RowStatus;
 import org.waggle.driver.dataset.validation.ValidatedRows;
 import org.waggle.executor.prompt.task.HeldOut;
+import org.waggle.executor.prompt.task.RowTask;
 
 /**
  * Chooses where training data is split. Each prompt hashes to a {@link Fingerprint#share number in [0, 1)}, and is held
@@ -31,6 +32,9 @@ import org.waggle.executor.prompt.task.HeldOut;
  */
 record HeldOutCutoff(Snapshot snapshot, DataOrigin trained) {
     private static final String HASH = "value";
+
+    /** By how much whole conversations may raise the held-out fraction. */
+    private static final double MAX_EXCESS = 0.2;
 
     /** Returns the split that is known before any row is read. A sample gets its proportion of a count. */
     static RowSplit initial(HeldOut heldOut, RowSample sample) {
@@ -47,9 +51,27 @@ record HeldOutCutoff(Snapshot snapshot, DataOrigin trained) {
         return snapshot.splitBy(snapshot.split().at(cutoff));
     }
 
-    /** Writes the rows of a whole dataset, and writes them again if its fraction held out none by chance. */
+    /**
+     * Writes the rows of a whole dataset. A fraction holds out whole conversations, unless so many open alike that it
+     * would get none or far too many rows.
+     */
     SnapshotManifest writeAll(Path folder) {
-        SnapshotManifest first = write(folder, List.of());
+        double share = snapshot.split().cutoff();
+        if (share == 0) {
+            return write(folder, List.of());
+        }
+        HeldOutCutoff whole = new HeldOutCutoff(snapshot.byOpenings(), trained);
+        SnapshotManifest written = whole.withSomeHeldOut(whole.write(folder, List.of()), folder);
+        long heldOut = written.counts().getOrDefault(RowStatus.HELD_OUT, 0L);
+        long all = heldOut + written.counts().getOrDefault(RowStatus.TRAIN, 0L);
+        boolean isBalanced = heldOut > 0 && heldOut < all * Math.min(1, share + MAX_EXCESS);
+        return isBalanced || !whole.snapshot.split().hasLaterTurns()
+                ? written
+                : withSomeHeldOut(splitAt(share).replace(written, folder, trained, List.of()), folder);
+    }
+
+    /** Writes the rows again if the fraction held out none by chance. */
+    private SnapshotManifest withSomeHeldOut(SnapshotManifest first, Path folder) {
         OptionalDouble raised = ofEmptySplit(first);
         return raised.isEmpty() ? first : splitAt(raised.getAsDouble()).replace(first, folder, trained, List.of());
     }
@@ -82,7 +104,7 @@ record HeldOutCutoff(Snapshot snapshot, DataOrigin trained) {
             Dataset<Double> hashes = shuffled.coalesce(1).persist(StorageLevel.DISK_ONLY());
             try {
                 long prompts = hashes.count();
-                return prompts * share < 1
+                return (snapshot.split().hasLaterTurns() ? prompts < 2 : prompts * share < 1)
                         ? OptionalDouble.empty()
                         : OptionalDouble.of(above(hashes, (int) Math.min(Math.ceil(prompts * share), prompts - 1.0)));
             } finally {
@@ -99,7 +121,10 @@ record HeldOutCutoff(Snapshot snapshot, DataOrigin trained) {
     /** Runs a query over the distinct hashes of the usable rows. */
     private <R> R withHashes(Function<Dataset<Double>, R> query) {
         FilterFunction<Row> isKept = row -> ValidatedRows.status(row).isKept();
-        MapFunction<Row, Double> hash = row -> new Fingerprint(row.getAs(ValidatedRows.QUESTION)).share();
+        RowSplit split = snapshot.split();
+        RowTask settings = snapshot.settings();
+        MapFunction<Row, Double> hash = row ->
+                split.share(settings, ValidatedRows.problem(row), new Fingerprint(row.getAs(ValidatedRows.QUESTION)));
         snapshot.spark().setJobDescription("data");
         Supplier<R> job = () -> query.apply(snapshot.validatedRows(trained, false, 1)
                 .filter(isKept)

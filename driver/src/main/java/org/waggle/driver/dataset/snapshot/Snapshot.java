@@ -101,6 +101,12 @@ public record Snapshot(
         return new Snapshot(spark, settings, model, required, ObservedSchema.on(spark), sample, other);
     }
 
+    /** Returns this writer, with the turns of a conversation in one split. */
+    Snapshot byOpenings() {
+        RowSplit whole = new RowSplit(split.cutoff(), split.marks(), spark.sc().longAccumulator());
+        return new Snapshot(spark, settings, model, required, observed, sample, whole);
+    }
+
     /** Writes the snapshot of all files into a folder, and its manifest last. */
     public SnapshotManifest write(Path folder) {
         DataOrigin all = origins().all(settings);

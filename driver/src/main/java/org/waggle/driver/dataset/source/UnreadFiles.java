@@ -33,7 +33,15 @@ public record UnreadFiles(Storage storage, Dataset settings) {
     /** Splits for another stage of training, as UltraChat and UltraFeedback have them. */
     private static final Pattern STAGE = Pattern.compile("train_(sft|prefs|gen)");
 
-    /** Returns the warnings, given where the rows come from: the training rows first. */
+    /** A file or folder that is named only for the train split, or a shard of that split. */
+    private static final Pattern TRAIN_SPLIT =
+            Pattern.compile("(?is)(.*[/=])?train(ing)?([-_ ]?[0-9]|[./]|_\\w+-[0-9]{5}-of-).*");
+
+    /**
+     * Returns the warnings, given where the rows come from: the training rows first.
+     *
+     * @throws RunException if files are skipped for one whose name may have the word "train" by chance
+     */
     public List<Warning> warnings(List<DataOrigin> origins) {
         if (settings.format() == DataFormat.IMAGES || !(origins.get(0) instanceof DataOrigin.Files)) {
             return List.of();
@@ -49,11 +57,44 @@ public record UnreadFiles(Storage storage, Dataset settings) {
                 .toList();
         List<DataFile> trained =
                 rest.stream().filter(file -> file.use() == Use.TRAIN).toList();
+        refuseUnsplit(files, rest, trained);
         return trained.isEmpty()
                 ? List.of()
                 : Stream.of(configurations(rest, trained.get(0)), skipped(rest, trained))
                         .flatMap(Optional::stream)
                         .toList();
+    }
+
+    /** Whether a file is named like train.csv, or like sums_train.csv beside sums_test.csv. */
+    private static boolean isSurelySplit(DataFile trained, List<DataFile> files) {
+        List<String> subject = subject(trained);
+        return TRAIN_SPLIT.matcher(trained.name()).matches()
+                || files.stream()
+                        .anyMatch(file ->
+                                file.use() == Use.HELD_OUT && subject(file).equals(subject));
+    }
+
+    private static List<String> subject(DataFile file) {
+        return new SplitName(file.name().replace('/', ' ')).otherWords();
+    }
+
+    private void refuseUnsplit(List<DataFile> files, List<DataFile> rest, List<DataFile> trained) {
+        List<String> names = rest.stream()
+                .filter(file -> file.use() == Use.OTHER_SPLIT && file.note().isEmpty())
+                .filter(file -> file.status().getLen() > 0 && hasColumns(file))
+                .map(DataFile::name)
+                .toList();
+        if (!names.isEmpty() && !trained.isEmpty() && trained.stream().noneMatch(file -> isSurelySplit(file, files))) {
+            throw RunException.input(
+                    "Cannot infer which files of data %s to train on: %s is named like a train split, which would leave"
+                            + " out %s (to read all, give a pattern of files as the data's path, such as '%s/%s';"
+                            + " otherwise name only the files to read)",
+                    settings.path(),
+                    trained.get(0).name(),
+                    Quote.listed(names),
+                    settings.path().replaceFirst("/$", ""),
+                    names.get(0).replaceAll("[^/]+/", "*/").replaceFirst("[^/]+(?=\\.[^./]+$)", "*"));
+        }
     }
 
     private Optional<Warning> configurations(List<DataFile> files, DataFile trained) {

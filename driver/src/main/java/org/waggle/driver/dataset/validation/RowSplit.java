@@ -4,16 +4,30 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.Serializable;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.spark.util.LongAccumulator;
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.data.Problem;
+import org.waggle.driver.dataset.format.Fingerprint;
+import org.waggle.driver.dataset.format.RowMessages;
 import org.waggle.driver.dataset.layout.SplitName;
 import org.waggle.executor.prompt.task.HeldOut;
+import org.waggle.executor.prompt.task.RowTask;
 
 /**
  * Tells which rows of the training data are not trained on.
  *
  * @param cutoff the share of prompts, by their hash, below which a row without a mark is held out
  * @param marks what becomes of the rows that a column marks as validation or test rows
+ * @param laterTurns counts the rows that are split by the opening of their conversation; null to split each row by its
+ *     whole prompt
  */
-public record RowSplit(double cutoff, Marks marks) implements Serializable {
+public record RowSplit(double cutoff, Marks marks, @Nullable LongAccumulator laterTurns) implements Serializable {
+    /** Creates a rule that splits each row by its whole prompt. */
+    public RowSplit(double cutoff, Marks marks) {
+        this(cutoff, marks, null);
+    }
+
     /** Which marks occur is known only after a pass over the data, so the first pass counts them. */
     public enum Marks {
         /** The rows are like any others. */
@@ -28,7 +42,30 @@ public record RowSplit(double cutoff, Marks marks) implements Serializable {
 
     /** Returns the same rule with another cutoff. */
     public RowSplit at(double other) {
-        return new RowSplit(other, marks);
+        return new RowSplit(other, marks, laterTurns);
+    }
+
+    /**
+     * Returns the number that is compared with the cutoff. A later turn gets that of its conversation's first turn, since
+     * a log with a row for each turn repeats the earlier replies.
+     *
+     * @param question the row's fingerprint, which decides alone if it does not come from the prompt
+     */
+    public double share(RowTask settings, Problem problem, Fingerprint question) {
+        if (laterTurns == null) {
+            return question.share();
+        }
+        Optional<Problem> opening = RowMessages.opening(problem, settings)
+                .filter(any -> ValidatedRows.question(problem).name().equals(question.name()));
+        if (opening.isPresent()) {
+            laterTurns.add(1);
+        }
+        return opening.map(ValidatedRows::question).orElse(question).share();
+    }
+
+    /** Returns, on the driver, whether any row has been split by the opening of its conversation. */
+    public boolean hasLaterTurns() {
+        return laterTurns != null && !laterTurns.isZero();
     }
 
     /** Returns the rule for a second pass, if the first found marks. A mark that all rows have tells none apart. */
@@ -39,7 +76,7 @@ public record RowSplit(double cutoff, Marks marks) implements Serializable {
         }
         return Optional.of(
                 found.size() == 1
-                        ? new RowSplit(cutoff, Marks.IGNORED)
+                        ? new RowSplit(cutoff, Marks.IGNORED, laterTurns)
                         : new RowSplit(0, hasValidation ? Marks.VALIDATION : Marks.TEST));
     }
 
@@ -50,7 +87,9 @@ public record RowSplit(double cutoff, Marks marks) implements Serializable {
         }
         return row.properties().stream()
                 .filter(column -> rule.readsColumn(column.getKey()))
-                .map(column -> new SplitName(column.getValue().asText()))
+                .flatMap(column -> Stream.of(new SplitName(column.getValue().asText()))
+                        .filter(split -> HeldOut.Marked.namesSplits(column.getKey())
+                                || split.otherWords().isEmpty()))
                 .filter(SplitName::isHeldOut)
                 .flatMap(split -> split.kind().stream())
                 .findFirst()

@@ -151,7 +151,7 @@ public record RowValidator(
                     question.name() + problem.extra().getOrDefault(ReservedExtra.COLUMNS, row.toString()));
             problem = new Problem(question.name(), problem.prompt(), problem.chat(), problem.answer(), problem.extra());
         }
-        boolean isHeldOut = heldOut || isMarked || question.share() < split.cutoff();
+        boolean isHeldOut = heldOut || isMarked || split.share(settings, problem, question) < split.cutoff();
         return checked(row, problem, question, isHeldOut, location, observers);
     }
 

@@ -49,6 +49,10 @@ class FolderLayoutTest {
         sums_train1.csv sums_train2.tsv sums-Test.csv | sums_train1.csv sums_train2.tsv | sums-Test.csv
         train/a.jsonl train/test_cases.jsonl test/a.jsonl | train/a.jsonl train/test_cases.jsonl | test/a.jsonl
         contest.jsonl latest.jsonl eval.jsonl | contest.jsonl latest.jsonl | eval.jsonl
+        domain=hotel/a.csv domain=train/a.csv | domain=hotel/a.csv domain=train/a.csv | ''
+        env=dev/a.csv env=prod/a.csv | env=dev/a.csv env=prod/a.csv | ''
+        mode=test/a.csv mode=train/a.csv | mode=train/a.csv | mode=test/a.csv
+        split=extra/a.csv split=test/a.csv split=train/a.csv | split=train/a.csv | split=test/a.csv
         a.jsonl manifest.json | a.jsonl | ''
         a.parquet lengths.json notes.txt | a.parquet | ''
         main/train#.parquet main/test#.parquet socratic/train#.parquet | main/train#.parquet | main/test#.parquet

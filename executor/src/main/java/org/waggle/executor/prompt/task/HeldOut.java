@@ -2,15 +2,18 @@ package org.waggle.executor.prompt.task;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Shorthand;
+import org.waggle.common.data.Split;
 import org.waggle.common.failure.Check;
 import org.waggle.common.recipe.NamedSets;
 import org.waggle.common.spi.Component;
@@ -41,17 +44,25 @@ public sealed interface HeldOut extends Component {
     }
 
     @Doc(
-            "Holds out the rows that a column named split marks as validation rows, or else as test rows. Test rows are never"
-                    + " trained on. Without such rows, it is the share 0.05.")
+            "Holds out the rows that a column named split, set or subset marks as validation rows, or else as test rows. Test rows are never"
+                    + " trained on. Without such rows, it is the share " + Split.HELD_OUT_SHARE + ".")
     record Marked() implements HeldOut {
         /** What is held out of rows without marks. */
-        public static final Share OTHERWISE = new Share(0.05);
+        public static final Share OTHERWISE = new Share(Split.HELD_OUT_SHARE);
 
-        private static final Pattern COLUMN = Pattern.compile("(?i)(data(set)?[-_ ]?)?split");
+        private static final Set<String> SPLITS = Stream.of("data", "dataset")
+                .flatMap(word -> Stream.of("", word, word + "-", word + "_", word + " "))
+                .map(prefix -> prefix + "split")
+                .collect(Collectors.toUnmodifiableSet());
+
+        /** Returns whether a column of this name holds nothing but splits. A subset may also be a topic. */
+        public static boolean namesSplits(String name) {
+            return SPLITS.contains(name.toLowerCase(Locale.ROOT));
+        }
 
         @Override
         public boolean readsColumn(String name) {
-            return COLUMN.matcher(name).matches();
+            return namesSplits(name) || name.equalsIgnoreCase("set") || name.equalsIgnoreCase("subset");
         }
     }
 
