@@ -73,12 +73,21 @@ def test_the_text_model_that_transformers_extracts_opens(waggle, folder, golden,
 def test_an_adapter_of_either_class_is_merged(waggle, name, auto, folder, golden, tmp_path):
     torch.manual_seed(SEED)
     model = get_peft_model(auto.from_pretrained(folder), LoraConfig(target_modules="all-linear", init_lora_weights=False))
+    export = ["export", str(tmp_path), "--out", str(tmp_path / "merged")]
+    if auto is AutoModelForImageTextToText:
+        model.save_pretrained(tmp_path)
+        code, _, error = waggle.execute(export, b"")
+        assert code != 0
+        assert "Cannot write the model: its adapter changes modules outside the text model" in error
+        for key, weight in model.named_parameters():
+            if "lora_B" in key and "language_model" not in key:
+                weight.data.zero_()  # As after training on text.
     model.save_pretrained(tmp_path)
 
-    code, _, hints = waggle.execute(["export", str(tmp_path), "--out", str(tmp_path / "merged")], b"")
+    code, _, hints = waggle.execute(export, b"")
 
     assert code == 0, hints
-    assert ("tensors outside the text model" in hints) == (auto is AutoModelForImageTextToText)
+    assert "outside the text model" not in hints
     [merged], [expected] = (recomputed(each, golden["cases"][-1:]) for each in (load(name, tmp_path / "merged"), model))
     assert merged["logp"] == pytest.approx(expected["logp"], abs=TOLERANCE)
 

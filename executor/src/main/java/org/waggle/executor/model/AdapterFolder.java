@@ -42,6 +42,7 @@ import org.waggle.executor.model.storage.BaseFingerprint;
 import org.waggle.executor.model.storage.MultimodalNames;
 import org.waggle.executor.model.storage.StoredWeights;
 import org.waggle.executor.prompt.ChatTemplate;
+import org.waggle.executor.prompt.image.ImageProcessor;
 import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /**
@@ -96,7 +97,7 @@ record AdapterFolder(Storage storage, Path folder, String baseRevision) {
                 .with(
                         lora,
                         AdapterConfig.beside(
-                                verifiedFingerprint(base).into(tokenizer.files()),
+                                withSkippedTensor(verifiedFingerprint(base).into(tokenizer.files()), base),
                                 lora,
                                 place.path(),
                                 place.hub(),
@@ -131,6 +132,14 @@ record AdapterFolder(Storage storage, Path folder, String baseRevision) {
         return recorded;
     }
 
+    private Map<String, String> withSkippedTensor(Map<String, String> files, Model base) {
+        Map<String, String> all = new TreeMap<>(files);
+        try (WeightFiles adapter = WeightFiles.open(storage, weights())) {
+            AdaptedTower.tensor(adapter, base).ifPresent(tensor -> all.put(ImageProcessor.SKIPPED_TENSOR, tensor));
+        }
+        return all;
+    }
+
     private Model withSavedPooler(Model base) {
         Set<String> tensors = tensors();
         return ClassifierHead.withPooler(base, name -> tensors.contains(AdapterLayout.PREFIX + name));
@@ -139,7 +148,10 @@ record AdapterFolder(Storage storage, Path folder, String baseRevision) {
     private Stream<Warning> hints(AdapterConfig adapter, AdapterTensors stored, ModelSpec spec) {
         return Stream.of(
                         unusedWeightsHint(adapter),
-                        MultimodalNames.adapterHint(stored.file().names(), spec.shape()),
+                        Optional.ofNullable(spec.files().get(ImageProcessor.SKIPPED_TENSOR))
+                                .map(tensor -> WarningKind.UNUSED_TENSORS.of(
+                                        "the adapter has tensors outside the text model, such as %s; a model that is trained from it lacks them (to keep them, merge it with PEFT)"
+                                                .formatted(tensor))),
                         stored.hint(spec.trained()))
                 .flatMap(Optional::stream);
     }

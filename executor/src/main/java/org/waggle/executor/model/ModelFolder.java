@@ -38,6 +38,7 @@ import org.waggle.executor.model.storage.StoredTensors;
 import org.waggle.executor.model.storage.StoredWeights;
 import org.waggle.executor.model.unread.UnreadWeights;
 import org.waggle.executor.prompt.ChatTemplate;
+import org.waggle.executor.prompt.image.ImageProcessor;
 import org.waggle.executor.text.tokenizer.Tokenizer;
 import org.waggle.executor.text.tokenizer.TokenizerFiles;
 
@@ -300,6 +301,7 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
     }
 
     private static Map<String, byte[]> encoded(Map<String, String> files, ModelSpec spec) {
+        files.remove(ImageProcessor.SKIPPED_TENSOR);
         files.computeIfPresent(CONFIG, (name, json) -> ModelConfig.withDtype(json, "float32"));
         SavedSettings.promptsFile(spec).ifPresent(yaml -> files.put(SavedSettings.PROMPTS_FILE, yaml));
         Map<String, byte[]> encoded = new TreeMap<>();

@@ -19,6 +19,7 @@ import org.waggle.executor.model.storage.BaseFingerprint;
 import org.waggle.executor.model.storage.MultimodalNames;
 import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.prompt.TokenizerEdits;
+import org.waggle.executor.prompt.image.ImageProcessor;
 import org.waggle.executor.text.tokenizer.Tokenizer;
 import org.waggle.executor.text.tokenizer.UntrustedJson;
 
@@ -31,8 +32,12 @@ import org.waggle.executor.text.tokenizer.UntrustedJson;
  * @param base the base model's files, by name
  */
 record OwnTokenizer(Path folder, Map<String, String> own, Map<String, String> base) {
-    private static final Set<String> OF_THE_WEIGHTS =
-            Set.of(ModelFolder.CONFIG, ModelFolder.GENERATION, AdapterConfig.FILE, BaseFingerprint.FILE);
+    private static final Set<String> OF_THE_WEIGHTS = Set.of(
+            ModelFolder.CONFIG,
+            ModelFolder.GENERATION,
+            AdapterConfig.FILE,
+            BaseFingerprint.FILE,
+            ImageProcessor.SKIPPED_TENSOR);
     private static final String TEMPLATE = "chat_template";
     private static final String END = "eos_token";
     private static final String TEMPLATES = ".jinja";

@@ -29,6 +29,7 @@ import org.waggle.executor.model.policy.InitialWeights;
 import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.storage.BaseFingerprint;
 import org.waggle.executor.model.storage.FrozenTensors;
+import org.waggle.executor.prompt.image.ImageProcessor;
 
 /**
  * Writes a model as a new folder in Hugging Face layout, one tensor at a time.
@@ -66,6 +67,7 @@ public record ModelExport(Storage storage, Path folder, ExportDtype dtype, Conte
      */
     public void write(Model model, Consumer<SavedSettings> settings) {
         check();
+        ImageProcessor.requireOwnTower(model.spec().files(), "write the model");
         if (contents == Contents.ADAPTER_ONLY) {
             requireAdapter(model.spec());
         }

@@ -1,16 +1,12 @@
 package org.waggle.executor.model.storage;
 
-import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.waggle.common.architecture.Multimodal;
-import org.waggle.common.warning.Warning;
-import org.waggle.common.warning.WarningKind;
 import org.waggle.executor.engine.AdapterLayout;
 import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
@@ -71,15 +67,11 @@ public final class MultimodalNames {
                 .collect(Collectors.toSet());
     }
 
-    /** Returns the hint about the tensors that {@link #ofAdapter} leaves out, if there are any. */
-    public static Optional<Warning> adapterHint(Set<String> stored, ModelShape shape) {
-        return stored.stream()
-                .filter(MultimodalNames::adaptsFrozen)
-                .min(Comparator.naturalOrder())
-                .filter(tensor -> isMultimodal(shape.layout().parameters()))
-                .map(tensor -> WarningKind.UNUSED_TENSORS.of(
-                        "the adapter has tensors outside the text model, such as %s; they are not loaded or exported, so its answers about images differ (to keep them, merge it with PEFT)"
-                                .formatted(tensor)));
+    /** Returns the tensors that {@link #ofAdapter} leaves out, in order. */
+    public static Stream<String> frozenAmong(Set<String> stored, ModelShape shape) {
+        return isMultimodal(shape.layout().parameters())
+                ? stored.stream().filter(MultimodalNames::adaptsFrozen).sorted()
+                : Stream.empty();
     }
 
     private static boolean adaptsFrozen(String tensor) {

@@ -20,6 +20,9 @@ public final class ImageProcessor {
     /** Name of the file with the image processor's settings, unless they are nested in {@link #FILE}. */
     public static final String IMAGE_FILE = "preprocessor_config.json";
 
+    /** Key among a model's files, never saved, for the name of an adapter's tensor that the tower would need. */
+    public static final String SKIPPED_TENSOR = "skipped tensor";
+
     /** The processor of a model that reads no images. */
     public static final ImageProcessor NONE = new ImageProcessor(Map.of());
 
@@ -37,6 +40,20 @@ public final class ImageProcessor {
     /** Whether a model's configuration has a vision tower, even one that no plugin supports. */
     public static boolean isDeclaredIn(Map<String, String> files) {
         return UntrustedJson.object(files, Tokenizer.MODEL_FILE).has("vision_config");
+    }
+
+    /**
+     * Fails if a model's adapter changes its tower, which is never adapted.
+     *
+     * @param action what would go wrong, for the message
+     */
+    public static void requireOwnTower(Map<String, String> files, String action) {
+        if (files.containsKey(SKIPPED_TENSOR)) {
+            throw RunException.input(
+                    "Cannot %s: its adapter changes modules outside the text model, as with %s, which would be lost"
+                            + " (merge it into its base model with PEFT's merge_and_unload, and use that model)",
+                    action, files.get(SKIPPED_TENSOR));
+        }
     }
 
     /** Returns a model's files with the processor's settings of another model. */
@@ -84,6 +101,7 @@ public final class ImageProcessor {
     private synchronized Lookup lookup() {
         if (lookup == null) {
             try {
+                requireOwnTower(files, "show images to the model");
                 lookup = new Lookup(isDeclaredIn(files) ? VisionPlugin.of(files) : Optional.empty(), Optional.empty());
             } catch (RunException e) {
                 lookup = new Lookup(Optional.empty(), Optional.of(e));
