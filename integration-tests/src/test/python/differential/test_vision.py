@@ -8,6 +8,7 @@ import shlex
 import shutil
 import subprocess
 import sys
+from contextlib import nullcontext
 from pathlib import Path
 
 import pytest
@@ -15,6 +16,7 @@ import torch
 import waggle
 import yaml
 from datasets import Dataset
+from peft import LoraConfig, get_peft_model
 from PIL import Image
 from transformers import AutoModelForImageTextToText
 
@@ -252,6 +254,31 @@ def test_a_tables_corrupt_image_is_named_by_the_rest_of_its_row(folder, tmp_path
 
     with pytest.raises(waggle.Error, match=r"a row with .*Is this the broken one\?"):
         waggle.Sft(folder).fit(rows, run=tmp_path / "run")
+
+
+@pytest.mark.parametrize("changed", [None, "lora_B", "connector"])
+def test_an_adapter_reads_images_only_if_it_leaves_the_tower_as_it_is(photos, folder, tmp_path, changed):
+    lora = LoraConfig(r=2, target_modules=["q_proj"], modules_to_save=["connector"])
+    adapted = get_peft_model(AutoModelForImageTextToText.from_pretrained(folder), lora)
+    for name, weight in adapted.named_parameters():
+        if changed and changed in name:
+            weight.data += 1
+    adapted.save_pretrained(tmp_path)
+    model = waggle.Model.load(tmp_path)
+
+    [text] = model.transform([{"prompt": QUESTION}], max_tokens=1).collect()
+
+    assert text.answer is not None
+    with pytest.raises(waggle.Error, match="its adapter changes modules outside the text model") if changed else nullcontext():
+        assert model.transform(photos, max_tokens=1).first().prediction is not None
+
+
+def test_a_table_without_the_images_of_training_is_refused(photos, folder, tmp_path):
+    model = waggle.Sft(folder, steps=1, batch_size=1).fit(photos, run=tmp_path / "run")
+
+    with pytest.raises(waggle.Error, match="Missing value: the column image"):
+        model.transform(photos.withColumnRenamed("image", "photo"))
+    assert model.transform([{"prompt": QUESTION, "image": ""}], max_tokens=1).first().answer is not None
 
 
 def test_inference_reports_bytes_in_a_column_of_another_name(folder):

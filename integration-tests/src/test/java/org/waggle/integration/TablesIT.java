@@ -201,6 +201,14 @@ class TablesIT {
         assertThat(score(saved, chats.selectExpr("struct(messages) nested", "output"), "nested.Messages"))
                 .isEqualTo(expected);
         assertThat(score(saved, rows.drop("history"), "instruction")).isNotEqualTo(expected);
+        assertThat(score(saved, rows.drop("input"), "instruction")).isNotEqualTo(expected);
+        Dataset<Row> renamed = rows.withColumnRenamed("input", "number");
+        assertThatThrownBy(() -> saved.answered(renamed, "", "said", SETTINGS, RowSampling.one(1)))
+                .hasMessageContainingAll("Missing value: the column input", "the table has instruction, number");
+        assertThat(score(saved, renamed.withColumn("input", functions.lit("")), "instruction"))
+                .isEqualTo(score(saved, rows.drop("input"), "instruction"));
+        assertThat(score(saved, renamed.selectExpr("'Add one.\\n\\n41' whole", "history", "output"), "whole"))
+                .isEqualTo(expected);
         SamplingSettings greedy = new SamplingSettings(0, 0, 1, 0, 8);
         assertThat(answers(saved.answered(rows, "instruction", "said", greedy, RowSampling.one(1))))
                 .doesNotContainNull()

@@ -3,6 +3,7 @@ package org.waggle.driver.table;
 import static org.apache.spark.sql.functions.col;
 import static org.apache.spark.sql.functions.struct;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,6 +17,7 @@ import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.types.ArrayType;
 import org.apache.spark.sql.types.BinaryType;
 import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.StringType;
 import org.apache.spark.sql.types.StructType;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
@@ -30,6 +32,7 @@ import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.prompt.ChatTemplate;
+import org.waggle.executor.prompt.image.ImageProcessor;
 import org.waggle.executor.prompt.task.RowTask;
 import org.waggle.executor.rollout.inference.InferenceModel;
 
@@ -145,6 +148,44 @@ record TableInputs(TableColumns table, InferenceModel model, Map<String, String>
     }
 
     /**
+     * Validates that the table has the columns that training added to the prompts. Another prompt column than that of
+     * training may hold their text, and a conversation also its images.
+     */
+    void requireTrainedParts() {
+        boolean isUsual = TableRoles.prompt(model.columns())
+                .filter(column -> table.areSame(column, prompt()))
+                .isPresent();
+        boolean isText = table.find(prompt())
+                .filter(column -> column.type() instanceof StringType)
+                .isPresent();
+        boolean needsTexts = isUsual && isText && !isBareInstruction();
+        boolean needsImages = (isUsual || isText) && readsImages(model);
+        List<String> missing = model.columns().entrySet().stream()
+                .filter(role -> role.getKey().equals(RowTask.IMAGES)
+                        ? needsImages
+                        : needsTexts && RowTask.extendsText(role.getKey()))
+                .filter(role -> !roles.containsKey(role.getKey()) && !table.has(role.getValue()))
+                .map(Map.Entry::getValue)
+                .toList();
+        if (!missing.isEmpty()) {
+            throw RunException.input(
+                    "Missing value: the column %s (it was part of the model's prompts in training, and the table has"
+                            + " %s; rename a column, or add it with empty strings if the prompts are complete)",
+                    String.join(", ", missing), String.join(", ", table.schema().fieldNames()));
+        }
+    }
+
+    /** Alpaca's input and Dolly's context are optional, so they may be absent if no other column could hold them. */
+    private boolean isBareInstruction() {
+        return prompt().equalsIgnoreCase("instruction")
+                && Stream.of(table.schema().fields())
+                        .filter(field -> field.dataType() instanceof StringType)
+                        .allMatch(field -> Stream.of(model.columns().values(), roles.values(), others)
+                                .flatMap(Collection::stream)
+                                .anyMatch(known -> table.areSame(known, field.name())));
+    }
+
+    /**
      * Prints hints that name the columns added to the prompts automatically, and the columns left out although training
      * on this table would add them.
      */
@@ -209,9 +250,12 @@ record TableInputs(TableColumns table, InferenceModel model, Map<String, String>
     /**
      * Appends a struct column of the input values, which Spark tasks decode as in training.
      *
-     * @throws RunException if an input column's name is ambiguous
+     * @throws RunException if an input column's name is ambiguous, or the model cannot read the column of images
      */
     Encoded encoded(Dataset<Row> rows, Source.Selection selection) {
+        if (roles.containsKey(RowTask.IMAGES)) {
+            ImageProcessor.requireOwnTower(model.spec().files(), "show images to the model");
+        }
         Source.Encoded source = table.encoded(Stream.concat(roles.values().stream(), others.stream()), selection);
         RowDecoder decoder = readsImages(model) ? withImages(source.decoder(), rows.sparkSession()) : source.decoder();
         return new Encoded(rows.select(col("*"), struct(source.columns().toArray(Column[]::new))), decoder);

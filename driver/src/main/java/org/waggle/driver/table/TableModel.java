@@ -359,6 +359,7 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
         TableInputs.Encoded encoded = inputs.encoded(table, selection);
         // A damaged tokenizer or chat template is found now, not in a task.
         TokenizerCache.prompts(model.spec());
+        inputs.requireTrainedParts();
         inputs.printHints();
         Broadcast<InferenceModel> sent = SparkSessions.within(table.sparkSession(), () -> {
             new ClusterResources(context(table)).prepareWeights(model.model());
