@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.data.Seed;
 import org.waggle.driver.observe.metrics.MetricsLine;
+import org.waggle.driver.table.TableModel;
 
 /** What a run does with a table if its recipe states no length, no limit and no rule for checkpoints. */
 @ExtendWith(SharedSpark.class)
@@ -139,5 +141,45 @@ class TableDefaultsIT {
         assertThat(outcome.err()).contains("the model is unchanged, since phase grpo made no update");
         assertThat(run().root().resolve("report.html")).exists();
         assertThat(run().steps()).hasSize(6);
+    }
+
+    @Test
+    void aPhaseWhoseCompletionsAreAllCutOffStopsEarlyAndResumesIfAllowed() throws IOException {
+        // SFT teaches the model to write on, and top-k excludes an end by chance.
+        String keys = """
+                rewards: exact-match
+                phases:
+                  - {type: sft, steps: 5, optimizer: {learning-rate: 0.01}}
+                  - {type: grpo, steps: 12, problems: 2, sampler: {settings: {max-tokens: 2, top-k: 1}}}""";
+        IntFunction<String> answer = n -> "1".repeat(399);
+
+        Waggle.Outcome stopped = train(10, answer, keys);
+        int steps = run().steps().size();
+        Waggle.Outcome allowed = train(10, answer, keys, "--resume=auto", "--allow-warnings=no-update");
+
+        assertThat(stopped.err())
+                .contains("phase grpo: its first 10 steps made no update", "raise max-tokens above 2")
+                .contains("--allow-warnings no-update");
+        assertThat(steps).isEqualTo(15);
+        assertThat(allowed.code()).as(allowed.err()).isZero();
+        assertThat(allowed.out()).contains("resuming after step 15");
+    }
+
+    @Test
+    void inferenceAllowsForLongRowsOnlyIfAPhaseImitatedThem() throws IOException {
+        IntFunction<String> answer = n -> "1".repeat(399);
+        String keys = "rewards: exact-match\nphases: [%s]";
+
+        train(10, answer, keys.formatted(GRPO.formatted(1)));
+        int sampled = limit();
+        Files.move(run().root(), folder.resolve("earlier"));
+        train(10, answer, keys.formatted("{type: sft, steps: 1}, " + GRPO.formatted(1)));
+
+        assertThat(List.of(sampled, limit())).containsExactly(1, 500);
+    }
+
+    private int limit() {
+        TableModel trained = TableModel.open(SharedSpark.session(), run().root().toString());
+        return Objects.requireNonNull(trained.model().limits()).maxTokens();
     }
 }

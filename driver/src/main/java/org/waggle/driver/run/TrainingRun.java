@@ -376,7 +376,12 @@ public final class TrainingRun {
                 start.policies(),
                 () -> steps.stream()
                         .takeWhile(step -> !journal.isFinished())
-                        .peek(step -> console.enforce(rule))
+                        .peek(step -> {
+                            console.enforce(rule);
+                            if (!folder.isTrial()) {
+                                MissingUpdates.requireRoom(recipe, step.phase(), journal.lines());
+                            }
+                        })
                         .iterator());
         finishedEarly = journal.isFinished();
     }

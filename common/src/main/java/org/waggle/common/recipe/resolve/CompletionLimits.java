@@ -69,6 +69,19 @@ public record CompletionLimits(int maxTokens, List<String> stop, boolean ofEpiso
                 .filter(limits -> limits.maxTokens >= 1 && !limits.stop.contains(""));
     }
 
+    /** Returns whether a run's main model also learned from given completions, in a phase that samples none. */
+    public static boolean isSupervisedIn(String source, String yaml) {
+        YamlNode recipe = RecipeReader.parsed(source, yaml);
+        return YamlPath.items(recipe, "phases").stream()
+                .anyMatch(phase -> YamlPath.text(phase, "model").equals(trainedLast(recipe))
+                        && YamlPath.at(phase, "sampler").isEmpty());
+    }
+
+    /** Returns these limits with room for the completions that others allow. Those of episodes stay as they are. */
+    public CompletionLimits covering(CompletionLimits other) {
+        return ofEpisodes ? this : new CompletionLimits(Math.max(maxTokens, other.maxTokens), stop, false);
+    }
+
     /** Returns whether a sampler chooses among labels. Its completions end with the label, so it inherits no limits. */
     public static boolean hasLabels(YamlNode sampler) {
         return !YamlPath.items(sampler, "labels").isEmpty();

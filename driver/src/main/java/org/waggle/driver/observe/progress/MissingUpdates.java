@@ -2,7 +2,10 @@ package org.waggle.driver.observe.progress;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.message.Term;
 import org.waggle.common.recipe.PhaseRecipe;
@@ -15,6 +18,7 @@ import org.waggle.driver.observe.metrics.MetricsLine;
 /** Finds phases that were meant to train the model, but did not change it. */
 public final class MissingUpdates {
     private static final int CONCLUSIVE_STEPS = 5;
+    private static final int CUT_OFF_STEPS = 10;
 
     private MissingUpdates() {}
 
@@ -37,14 +41,46 @@ public final class MissingUpdates {
         boolean isUntrained = !missing.isEmpty()
                 && missing.size()
                         == run.phases().stream().filter(PhaseRecipe::trains).count();
-        if (isUntrained
-                && lines.size() >= CONCLUSIVE_STEPS
-                && run.scheduled() instanceof ScheduledRecipe.None
-                && !run.warnings().allow().contains(WarningKind.NO_UPDATE.id())) {
+        if (isUntrained && lines.size() >= CONCLUSIVE_STEPS && mustUpdate(run)) {
             throw RunException.input(
                     "Cannot finish %s: the model is unchanged, since %s. The run's folder keeps its report and samples",
                     run.name(), missing.stream().map(Warning::message).collect(Collectors.joining(", and ")));
         }
+    }
+
+    /**
+     * Stops a phase before its next step if its first steps had only truncated completions and made no update. Equal
+     * rewards alone prove nothing, since a hard task may be solved later.
+     *
+     * @param lines the run's metrics so far
+     * @throws RunException with the limit to raise
+     */
+    public static void requireRoom(Recipe run, PhaseRecipe phase, List<MetricsLine> lines) {
+        Supplier<Stream<MetricsLine>> steps =
+                () -> lines.stream().filter(line -> line.phase().equals(phase.name()) && !line.isInitial());
+        Optional<SamplingSettings> sampling = phase.sampling().filter(limits -> limits.minTokens() < limits.maxTokens());
+        if (sampling.isPresent()
+                && phase.trains()
+                && mustUpdate(run)
+                && steps.get().allMatch(line -> line.number("completions/clipped_ratio").orElse(0) >= 1)
+                && steps.get().count() >= CUT_OFF_STEPS
+                && why(phase.name(), lines).isPresent()) {
+            throw RunException.input(
+                    "Cannot continue phase %s: its first %d steps made no update, and every completion was cut off (raise"
+                            + " %s above %d in a new run, or go on with %s)",
+                    phase.name(),
+                    steps.get().count(),
+                    Term.KEY.of("max-tokens"),
+                    sampling.get().maxTokens(),
+                    Term.ALLOW_WARNINGS.of(Stream.concat(
+                                    run.warnings().allow().stream(), Stream.of(WarningKind.NO_UPDATE.id()))
+                            .collect(Collectors.joining(","))));
+        }
+    }
+
+    private static boolean mustUpdate(Recipe run) {
+        return run.scheduled() instanceof ScheduledRecipe.None
+                && !run.warnings().allow().contains(WarningKind.NO_UPDATE.id());
     }
 
     /** Returns the warning for one phase, if it has begun and made no update. */

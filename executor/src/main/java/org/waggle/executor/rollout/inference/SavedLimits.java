@@ -21,16 +21,23 @@ import org.waggle.executor.model.SavedSettings;
 public record SavedLimits(Storage storage, Path folder) {
     /** Returns a model's limits; empty if they are unknown, or the usual ones suffice. */
     Optional<CompletionLimits> read() {
-        return inFile().or(() -> new ModelFolder(storage, folder)
-                .run()
-                .flatMap(run -> CompletionLimits.ofRun(
-                                Storage.shown(run.recipe()), run.readPublicRecipe(storage), folder.getName())
-                        .or(() -> ofData(run))));
+        return inFile().or(() -> new ModelFolder(storage, folder).run().flatMap(this::ofRun));
     }
 
     /** Stores limits in the folder. */
     public void write(CompletionLimits limits) {
         storage.replace(file(), limits.write().getBytes(StandardCharsets.UTF_8));
+    }
+
+    private Optional<CompletionLimits> ofRun(RunFolder run) {
+        String source = Storage.shown(run.recipe());
+        String recipe = run.readPublicRecipe(storage);
+        Optional<CompletionLimits> ofData = ofData(run);
+        return CompletionLimits.ofRun(source, recipe, folder.getName())
+                .map(sampled -> ofData.filter(any -> CompletionLimits.isSupervisedIn(source, recipe))
+                        .map(sampled::covering)
+                        .orElse(sampled))
+                .or(() -> ofData);
     }
 
     private Optional<CompletionLimits> ofData(RunFolder run) {
