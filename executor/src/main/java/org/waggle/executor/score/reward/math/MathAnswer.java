@@ -43,7 +43,8 @@ public record MathAnswer(
         String answer = ChoiceLetter.is(reference) ? ChoiceLetter.narrowed(text) : text;
         return isVerbatim(reference, answer)
                 || (!areTurned(reference, answer)
-                        && Equivalence.agree(AnswerFinder.find(reference), AnswerFinder.find(answer)));
+                        && Equivalence.agree(AnswerFinder.find(reference), AnswerFinder.find(answer))
+                        && !Measures.conflict(reference, answer));
     }
 
     /**

@@ -10,7 +10,7 @@ import org.waggle.executor.score.reward.math.MathExpression.Call;
 import org.waggle.executor.score.reward.math.MathExpression.Literal;
 
 /**
- * Handles the only units that affect comparison: cents versus dollars, and a.m. versus p.m. A bare number takes the
+ * Handles the only units that the parser keeps: cents versus dollars, and a.m. versus p.m. A bare number takes the
  * other side's unit, because most ground truths have none.
  */
 final class Units {

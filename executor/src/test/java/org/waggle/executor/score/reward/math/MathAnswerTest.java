@@ -326,6 +326,28 @@ class MathAnswerTest {
         assertThat(score(reference, answer)).isEqualTo(1);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '~', textBlock = """
+            0 ~ 5 kg ~ 5 g
+            0 ~ 5 kg ~ It is not 5 kg. The answer is 5 grams.
+            0 ~ 5\\text{ kg} ~ \\boxed{5\\,\\mathrm{g}}
+            0 ~ 12 hours ~ It takes $\\boxed{12}$ minutes.
+            0 ~ \\frac{1}{2}\\text{ m} ~ So it is 0.5 km long.
+            0 ~ 5 kg ~ 5000 g
+            1 ~ 5 kg ~ It weighs 5 Kilograms.
+            1 ~ 5 kg ~ Each of the 1000 weighs 5 g, so \\boxed{5}.
+            1 ~ 5 kg ~ It weighs 5 kg (5000 g).
+            1 ~ 5 cm ~ There are 5 in all.
+            1 ~ 5 ~ 5 g
+            1 ~ 5 ml ~ \\boxed{5\\text{ cm}^3}
+            1 ~ 60 km/h ~ 60 kilometres per hour
+            1 ~ 300 minutes ~ $5\\text{ hours} \\times 60 = 300$
+            1 ~ 'It takes 3 hours.\n#### 180' ~ 180 minutes
+            """)
+    void aUnitCountsIfBothFinalAnswersHaveOne(int expected, String reference, String answer) {
+        assertThat(score(reference, answer)).isEqualTo(expected);
+    }
+
     @Test
     void ofALongTextTheLastBoxOrTheEndIsRead() {
         String much = "He has 5 pens. ".repeat(10_000);
