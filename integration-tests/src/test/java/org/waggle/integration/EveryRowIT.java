@@ -199,7 +199,8 @@ class EveryRowIT {
 
         assertThatThrownBy(() -> data.shown("{path: '%s/a'}".formatted(folder), "sft"))
                 .hasMessageContainingAll("would leave out sleep.jsonl", "/a/*.jsonl'");
-        assertThat(data.shown("{path: '%s/a/*.jsonl'}".formatted(folder), "sft")).contains("2 rows");
+        assertThat(data.shown("{path: '%s/a/*.jsonl'}".formatted(folder), "sft"))
+                .contains("2 rows");
         assertThat(data.shown("{path: '%s/b'}".formatted(folder), "sft")).contains("1 to train on");
     }
 

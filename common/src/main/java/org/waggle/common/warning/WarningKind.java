@@ -150,7 +150,7 @@ public enum WarningKind {
 
     // Recipes, hardware and storage
     NO_UPDATE(
-            "A training phase did not change the model: it selected no completion, or its gradient or learning rate was always 0. Look at the rewards in the report, and at the warm-up of a short run. If no phase made an update in five or more steps, the run fails at its end, unless it allows this warning or belongs to a series."),
+            "A training phase did not change the model: it selected no completion, or its gradient or learning rate was always 0. Look at the rewards in the report, and at the warm-up of a short run. If no phase made an update in five or more steps, the run fails at its end. It stops at once if the first ten steps of a phase made none and had only truncated completions. Neither happens if it allows this warning or belongs to a series."),
     GUIDED_SAMPLING(
             "The sampler selects or steers completions, so the policy gradient is biased. Use the plain sampler, or a method that imitates the completions, such as RAFT."),
     REWARD_SKIPPED(

@@ -21,7 +21,8 @@ final class AdaptedTower {
     static Optional<String> tensor(WeightFiles adapter, Model base) {
         return MultimodalNames.frozenAmong(adapter.names(), base.spec().shape())
                 .filter(name -> !name.endsWith(AdapterTensors.A))
-                .filter(name -> name.endsWith(AdapterTensors.B) ? !isZero(values(adapter, name)) : !isCopy(adapter, name, base))
+                .filter(name ->
+                        name.endsWith(AdapterTensors.B) ? !isZero(values(adapter, name)) : !isCopy(adapter, name, base))
                 .findFirst();
     }
 

@@ -18,6 +18,7 @@ import org.waggle.executor.model.peft.AdapterModules;
 import org.waggle.executor.model.policy.InitialWeights;
 import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.policy.RandomAdapter;
+import org.waggle.executor.prompt.image.ImageProcessor;
 import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /**
@@ -70,7 +71,16 @@ public final class ModelMigration {
     static Model asSaved(Model model, Storage storage, Path checkpoint) {
         ModelFolder saved =
                 new ModelFolder(storage, new Path(checkpoint, model.spec().name()));
-        return withSavedLayers(saved.has(Tokenizer.RULES_FILE) ? model.withTokenizer(saved.files()) : model, saved);
+        Model begun = withoutAdaptedTower(model);
+        return withSavedLayers(saved.has(Tokenizer.RULES_FILE) ? begun.withTokenizer(saved.files()) : begun, saved);
+    }
+
+    /** A run that has trained without its adapter's tensors for the tower continues so. */
+    private static Model withoutAdaptedTower(Model model) {
+        Map<String, String> files = new TreeMap<>(model.spec().files());
+        files.remove(ImageProcessor.SKIPPED_TENSOR);
+        return new Model(
+                model.spec().with(model.spec().adapter(), files), model.weights(), model.base(), model.hints());
     }
 
     private static boolean mayBePadded(Model model) {

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.apache.hadoop.conf.Configuration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -31,6 +32,7 @@ import org.waggle.common.weights.WeightFiles;
 import org.waggle.common.weights.WeightFilesWriter;
 import org.waggle.executor.model.peft.AdapterConfig;
 import org.waggle.executor.prompt.ChatTemplate;
+import org.waggle.executor.prompt.image.ImageProcessor;
 import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /** Adapters as PEFT saves them; the one that is changed here has rank 4, alpha 8, three targets and three layers. */
@@ -195,6 +197,18 @@ class AdapterFolderTest {
         Model model = open();
         assertThat(model.spec().files()).containsEntry(ChatTemplate.FILE, OWN_TEMPLATE);
         assertThat(model.hints()).isEmpty();
+    }
+
+    @Test
+    void aBegunRunContinuesWithoutTheTensorsForATower() throws IOException {
+        Model model = open();
+        Map<String, String> files = new TreeMap<>(model.spec().files());
+        files.put(ImageProcessor.SKIPPED_TENSOR, "visual.lora_B.weight");
+        Model skipping = new Model(model.spec().with(model.spec().adapter(), files), model.weights(), model.base());
+
+        Model resumed = ModelMigration.asSaved(skipping, storage, storage.qualified(folder.toString()));
+
+        assertThat(resumed.spec().files()).isEqualTo(model.spec().files());
     }
 
     @Test

@@ -133,16 +133,20 @@ public final class RowMessages {
 
     /** Returns the problem that a row with only the first turn would give; empty if the prompt has no earlier reply. */
     public static Optional<Problem> opening(Problem problem, RowTask settings) {
-        JsonNode chat = CellJson.parsed(JsonNodeFactory.instance.textNode(problem.chat().json()));
+        JsonNode chat =
+                CellJson.parsed(JsonNodeFactory.instance.textNode(problem.chat().json()));
         ArrayNode opening = JsonNodeFactory.instance.arrayNode();
         boolean isAsked = false;
         for (JsonNode message : chat.path(RowTask.MESSAGES)) {
             if (isAsked && is(message, ASSISTANT)) {
                 // Without a history, a text prompt is no conversation.
-                boolean isText = settings.columns().containsKey(RowTask.PROMPT) && opening.size() == 1 && chat.size() == 1;
+                boolean isText =
+                        settings.columns().containsKey(RowTask.PROMPT) && opening.size() == 1 && chat.size() == 1;
                 Chat first = isText
                         ? Chat.NONE
-                        : new Chat(((ObjectNode) chat).set(RowTask.MESSAGES, opening).toString());
+                        : new Chat(((ObjectNode) chat)
+                                .set(RowTask.MESSAGES, opening)
+                                .toString());
                 return Optional.of(new Problem(
                         problem.id(), opening.get(0).path(CONTENT).asText(), first, problem.answer(), problem.extra()));
             }

@@ -128,7 +128,9 @@ public record RowProblem(
         JsonNode value = row.value(RowTask.ANSWER);
         // SQuAD 2.0 lists no answer for a question that its passage leaves open.
         boolean isMissing = value.isMissingNode()
-                || (value.isArray() && value.isEmpty() && row.column(RowTask.ANSWER).equals(CommonColumns.SQUAD_ANSWERS));
+                || (value.isArray()
+                        && value.isEmpty()
+                        && row.column(RowTask.ANSWER).equals(CommonColumns.SQUAD_ANSWERS));
         String answer = isMissing ? "" : row.extracted(RowTask.ANSWER, RowValues.shown(value));
         return choices.texts().isEmpty() ? answer : choices.answer(row, answer);
     }

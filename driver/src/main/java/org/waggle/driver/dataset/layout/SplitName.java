@@ -43,8 +43,8 @@ public record SplitName(String name) {
     }
 
     /**
-     * Returns the reader of splits for the relative paths of a dataset. A folder {@code key=value} names a split only if
-     * its key is a name for splits, or all values of that key name one: {@code domain=train} may be about railways.
+     * Returns the reader of splits for the relative paths of a dataset. A folder {@code key=value} names a split only
+     * if its key is a name for splits, or all values of that key name one: {@code domain=train} may be about railways.
      */
     static Function<String, SplitName> among(List<String> paths) {
         Set<String> otherKeys = paths.stream()
@@ -53,9 +53,8 @@ public record SplitName(String name) {
                         && kind(folder.group(2)).isEmpty())
                 .map(folder -> folder.group(1))
                 .collect(Collectors.toSet());
-        return path -> of(PARTITION
-                .matcher(path)
-                .replaceAll(folder -> otherKeys.contains(folder.group(1)) ? "" : "$0"));
+        return path ->
+                of(PARTITION.matcher(path).replaceAll(folder -> otherKeys.contains(folder.group(1)) ? "" : "$0"));
     }
 
     /** Reads the split from a relative path: a shard's prefix, else the innermost folder, else the file name. */
@@ -86,7 +85,9 @@ public record SplitName(String name) {
 
     /** Returns the words of the name that are no keywords: {@code web} for {@code web-dev}. */
     public List<String> otherWords() {
-        return words(name).filter(word -> !word.isEmpty() && kind(word).isEmpty()).toList();
+        return words(name)
+                .filter(word -> !word.isEmpty() && kind(word).isEmpty())
+                .toList();
     }
 
     private static Stream<String> words(String text) {

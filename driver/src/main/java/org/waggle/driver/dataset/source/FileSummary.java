@@ -78,7 +78,8 @@ public record FileSummary(List<String> used, List<String> skipped) {
      * given, even if it matches a test split.
      */
     private static DataFile withWarning(DataFile file) {
-        return SplitName.of(file.name().replaceAll("[^/]*=[^/]*/", "")).isHeldOut() && file.note().isEmpty()
+        return SplitName.of(file.name().replaceAll("[^/]*=[^/]*/", "")).isHeldOut()
+                        && file.note().isEmpty()
                 ? file.as(file.use(), "named like a held-out split, but task.path selects it")
                 : file;
     }

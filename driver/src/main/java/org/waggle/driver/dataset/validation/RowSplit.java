@@ -46,8 +46,8 @@ public record RowSplit(double cutoff, Marks marks, @Nullable LongAccumulator lat
     }
 
     /**
-     * Returns the number that is compared with the cutoff. A later turn gets that of its conversation's first turn, since
-     * a log with a row for each turn repeats the earlier replies.
+     * Returns the number that is compared with the cutoff. A later turn gets that of its conversation's first turn,
+     * since a log with a row for each turn repeats the earlier replies.
      *
      * @param question the row's fingerprint, which decides alone if it does not come from the prompt
      */

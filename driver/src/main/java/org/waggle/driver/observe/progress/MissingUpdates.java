@@ -58,11 +58,14 @@ public final class MissingUpdates {
     public static void requireRoom(Recipe run, PhaseRecipe phase, List<MetricsLine> lines) {
         Supplier<Stream<MetricsLine>> steps =
                 () -> lines.stream().filter(line -> line.phase().equals(phase.name()) && !line.isInitial());
-        Optional<SamplingSettings> sampling = phase.sampling().filter(limits -> limits.minTokens() < limits.maxTokens());
+        Optional<SamplingSettings> sampling =
+                phase.sampling().filter(limits -> limits.minTokens() < limits.maxTokens());
         if (sampling.isPresent()
                 && phase.trains()
                 && mustUpdate(run)
-                && steps.get().allMatch(line -> line.number("completions/clipped_ratio").orElse(0) >= 1)
+                && steps.get()
+                        .allMatch(
+                                line -> line.number("completions/clipped_ratio").orElse(0) >= 1)
                 && steps.get().count() >= CUT_OFF_STEPS
                 && why(phase.name(), lines).isPresent()) {
             throw RunException.input(
@@ -72,9 +75,9 @@ public final class MissingUpdates {
                     steps.get().count(),
                     Term.KEY.of("max-tokens"),
                     sampling.get().maxTokens(),
-                    Term.ALLOW_WARNINGS.of(Stream.concat(
-                                    run.warnings().allow().stream(), Stream.of(WarningKind.NO_UPDATE.id()))
-                            .collect(Collectors.joining(","))));
+                    Term.ALLOW_WARNINGS.of(
+                            Stream.concat(run.warnings().allow().stream(), Stream.of(WarningKind.NO_UPDATE.id()))
+                                    .collect(Collectors.joining(","))));
         }
     }
 

@@ -63,8 +63,10 @@ class FolderTablesTest {
         write("sales/_delta_log/00000000000000000000.json", "{\"remove\":{\"path\":\"a.parquet\"}}");
         write("sales/a.parquet", "");
 
-        assertThat(warnings("sales/*.parquet")).singleElement().matches(warning -> warning.message()
-                .contains("sales is a table in the delta format, but its files are named"));
+        assertThat(warnings("sales/*.parquet"))
+                .singleElement()
+                .matches(warning ->
+                        warning.message().contains("sales is a table in the delta format, but its files are named"));
     }
 
     @Test
