@@ -1,4 +1,4 @@
-"""Runs the same training steps in Waggle and then in TRL, on the CPU or a GPU, and prints their time and peak memory as JSON.
+"""Runs the same training steps in Waggle and then in TRL, on the CPU, and prints their time and peak memory as JSON.
 
 Each side is a process of its own, on the workload's number of cores, with the same allocator settings. Time is the median of
 the steps after the first, without saving and evaluation; a single step counts itself, with its startup costs. Memory is the
@@ -96,7 +96,6 @@ def parse_arguments() -> argparse.Namespace:
     peer.add_argument("--trl", action="append", metavar="YAML", help="arguments of TRL's config; if repeated, the fastest counts")
     peer.add_argument("--without-trl", action="store_true", help="measure only Waggle, as for an older release")
     parser.add_argument("--avx2", action="store_true", help="limit both sides' tensor kernels to AVX2")
-    parser.add_argument("--gpu", default="", metavar="N", help="compute on this GPU, with all cores; memory is still the host's")
     return parser.parse_args()
 
 
@@ -105,9 +104,9 @@ def main() -> None:
     workload = WORKLOADS[given.workload]
     if given.batch_size is not None:
         workload = workload._replace(batch_size=given.batch_size)
-    cores = sorted(os.sched_getaffinity(0))[: None if given.gpu else workload.cores]
+    cores = sorted(os.sched_getaffinity(0))[: workload.cores]
     os.sched_setaffinity(0, cores)
-    environment = {"GLIBC_TUNABLES": "glibc.malloc.hugetlb=1", **os.environ, "CUDA_VISIBLE_DEVICES": given.gpu}
+    environment = {"GLIBC_TUNABLES": "glibc.malloc.hugetlb=1", **os.environ, "CUDA_VISIBLE_DEVICES": ""}
     # The model is local by then, and importing bitsandbytes would fetch kernels from the Hub.
     environment |= {"HF_HUB_OFFLINE": "1", "OMP_NUM_THREADS": str(len(cores))} | (AVX2 if given.avx2 else {})
     model, bfloat16 = given.model or workload.model, has_bfloat16_instructions() and not given.avx2
@@ -129,8 +128,7 @@ def main() -> None:
         }
         if not given.without_trl:
             # Without those instructions Waggle computes in float32 by itself, but PyTorch emulates bfloat16, very slowly.
-            peer_precision = precision if bfloat16 or given.gpu else "float32"
-            report |= compare(ours, run, peer_precision, given.trl or [workload.trl], environment)
+            report |= compare(ours, run, precision if bfloat16 else "float32", given.trl or [workload.trl], environment)
     print(json.dumps(report))
 
 

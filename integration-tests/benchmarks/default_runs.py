@@ -51,7 +51,10 @@ def tickets(first: int, banking77: Path, rows: int) -> tuple[Rows, Rows]:
     for name, by_intent in files.items():
         with open(banking77 / f"{name}.csv", newline="", encoding="utf-8") as file:
             for row in csv.DictReader(file):
-                ticket = {"prompt": f"Customer: {row['text'].strip()}\nIntent:", "answer": " " + row["category"].replace("_", " ")}
+                ticket = {
+                    "prompt": f"Customer: {row['text'].strip()}\nIntent:",
+                    "answer": " " + row["category"].replace("_", " "),
+                }
                 by_intent.setdefault(row["category"], []).append(ticket)
     frequent = sorted(intent for intent, own in files["train"].items() if len(own) >= LARGE // INTENTS[LARGE])
     intents, draw = frequent[first::3][: INTENTS[rows]], random.Random(0)

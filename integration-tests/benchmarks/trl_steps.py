@@ -1,6 +1,6 @@
 """TRL's side of against_trl.py: trl_steps.py RUN PRECISION SETTINGS OUT
 
-Repeats the steps of a run of GRPO, SFT or DPO, and writes one JSON line per step to OUT, with Waggle's metric names.
+Repeats the steps of a run of GRPO, SFT or DPO on the CPU, and writes one JSON line per step to OUT, with Waggle's metric names.
 SETTINGS is a YAML map of arguments of the trainer's config.
 """
 
@@ -23,7 +23,6 @@ from trl import DPOConfig, DPOTrainer, GRPOConfig, GRPOTrainer, SFTConfig, SFTTr
 Keys = dict[str, Any]
 # The modules of SmolVLM that Waggle keeps frozen. By default, TRL would adapt them too.
 TOWER = r"model\.(vision_model|connector)\..*"
-DEVICE = "cuda" if torch.cuda.is_available() else "cpu"
 
 
 class StepTimer(TrainerCallback):
@@ -37,8 +36,6 @@ class StepTimer(TrainerCallback):
         self._start = time.perf_counter()
 
     def on_step_end(self, *_: object, **__: object) -> None:
-        if DEVICE == "cuda":
-            torch.cuda.synchronize()
         self.seconds.append(time.perf_counter() - self._start)
 
 
@@ -46,7 +43,7 @@ class FixedLengths(LogitsProcessor):
     """Ends each completion of one call of `generate` at a given length, which counts its end-of-sequence token."""
 
     def __init__(self, lengths: list[int], prompt_length: int, ends: list[int]) -> None:
-        self._last_places = torch.tensor(lengths, device=DEVICE) + prompt_length - 1
+        self._last_places = torch.tensor(lengths) + prompt_length - 1
         self._ends = ends
 
     def __call__(self, input_ids: torch.Tensor, scores: torch.Tensor) -> torch.Tensor:
@@ -94,7 +91,7 @@ def position(completions: list[object], **_: object) -> list[float]:
 
 def model_arguments(policy: Keys, precision: str) -> Keys:
     """In bfloat16 TRL keeps no float32 master weights, which is its fastest and smallest setting."""
-    arguments = {"dtype": getattr(torch, precision), "device_map": DEVICE}
+    arguments = {"dtype": getattr(torch, precision), "device_map": "cpu"}
     if policy.get("quantization") == "nf4":
         nf4 = {"load_in_4bit": True, "bnb_4bit_quant_type": "nf4", "bnb_4bit_compute_dtype": arguments["dtype"]}
         arguments["quantization_config"] = BitsAndBytesConfig.from_dict(nf4)
@@ -160,7 +157,7 @@ def common_settings(recipe: Keys, precision: str, settings: Keys, folder: Path) 
     (phase,) = recipe["phases"]
     return {
         "output_dir": str(folder),
-        "use_cpu": DEVICE == "cpu",
+        "use_cpu": True,
         "save_strategy": "no",
         "report_to": [],
         "logging_steps": 1,

@@ -39,6 +39,7 @@ NOT_RUN_HERE = {
     "integration-tests/benchmarks/comparisons.py": "parity/test_benchmark.py runs it",
     "integration-tests/benchmarks/connect_step.py": "a timing that needs an idle machine",
     "integration-tests/benchmarks/default_rates.py": "needs Banking77, which is not in the repository, and hours of training",
+    "integration-tests/benchmarks/default_runs.py": "needs Banking77, which is not in the repository, and hours of training",
     "integration-tests/benchmarks/diffusion_step.py": "a timing that needs an idle machine",
     "integration-tests/benchmarks/generation.py": "a timing that needs an idle machine",
     "integration-tests/benchmarks/pairwise_judge.py": "needs GSM8K, which is not in the repository",

@@ -132,6 +132,11 @@ public record StoredRun(Storage storage, RunFolder folder) {
         return name.matches("global_temp\\.waggle_\\w+");
     }
 
+    /** Returns whether a saved model's file must not be copied. Earlier releases saved the messages of warnings. */
+    public static boolean mayQuoteData(Path model, Path file) {
+        return file.equals(new RunFolder(model).warnings());
+    }
+
     private CheckpointStore checkpoints() {
         return new CheckpointStore(storage, folder.checkpoints());
     }

@@ -38,11 +38,6 @@ public final class ModelMigration {
         }
     }
 
-    /** Returns whether a saved model's file must not be copied. Earlier releases saved the messages of warnings. */
-    public static boolean mayQuoteData(Path model, Path file) {
-        return file.equals(new RunFolder(model).warnings());
-    }
-
     /** Returns the token at which a run's reward models are scored. */
     static ScoredToken scoredToken(Storage storage, RunFolder folder) {
         return storage.exists(folder.recipe()) && !storage.exists(folder.scoredToken())

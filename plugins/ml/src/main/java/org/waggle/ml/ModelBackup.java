@@ -18,10 +18,10 @@ import org.apache.hadoop.fs.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.checkpoint.StoredRun;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.WarningKind;
 import org.waggle.common.weights.WeightFiles;
-import org.waggle.executor.model.ModelMigration;
 import org.waggle.executor.model.export.ModelExport;
 
 /**
@@ -139,7 +139,7 @@ final class ModelBackup {
             storage.makeFolder(target);
             for (String name : names) {
                 Path file = new Path(target, name);
-                if (!ModelMigration.mayQuoteData(target, file)) {
+                if (!StoredRun.mayQuoteData(target, file)) {
                     try (OutputStream bytes = storage.create(file)) {
                         Files.copy(new File(folder, name).toPath(), bytes);
                     }
