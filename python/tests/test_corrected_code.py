@@ -113,7 +113,7 @@ def rescaled(completions, trainer_state, **_):
 def test_the_verdict_and_early_stopping_compare_only_scores_of_the_corrected_reward(tmp_path, capsys):
     keys = SIZES | {"max_steps": sys.maxsize, "eval_steps": 1, "early_stopping_patience": 2, "load_best_model_at_end": True}
     with pytest.raises(waggle.Error, match="IndexError"):
-        waggle.Grpo(BASE, falling, **keys).fit(ROWS, tmp_path, eval_dataset=ROWS[:1])
+        waggle.Grpo(BASE, falling, allow_warnings="no-update", **keys).fit(ROWS, tmp_path, eval_dataset=ROWS[:1])
 
     waggle.resume(tmp_path, reward=rescaled)
 
