@@ -23,4 +23,4 @@ evaluators:
     sampler: {type: early-rejection, beams: 2, expansions: 5, after: 8, separator: "", channel: positive, settings: *settings}
   vas: {<<: *evaluator, sampler: {type: vas, candidates: 10, channel: value, settings: *settings}}
 engine: {precision: float32}
-phases: [sample]
+phases: [{type: sample, sampler: {settings: *settings}}]
