@@ -69,10 +69,7 @@ public record RowProblem(
         } else {
             example.readImplicit(hasTemplate);
         }
-        example.storeCompletions(extra);
-        if (!isSupervised && PromptCompletion.isOnlyForSft(settings)) {
-            extra.remove(RowTask.COMPLETION);
-        }
+        storeCompletions(example, extra);
         AnswerChoices choices = AnswerChoices.of(row);
         String answer = answer(row, choices);
         String text = example.prompt().get(0).path(RowMessages.CONTENT).asText();
@@ -94,6 +91,13 @@ public record RowProblem(
         Chat chat = parts.chat(messages, isPrefilled);
         return new Problem(
                 Fingerprint.question(chat.json()).name(), RowMessages.question(messages), chat, answer, extra);
+    }
+
+    private void storeCompletions(RowExample example, Map<String, String> extra) throws BadRow {
+        example.storeCompletions(extra);
+        if (!isSupervised && PromptCompletion.isOnlyForSft(settings)) {
+            extra.remove(RowTask.COMPLETION);
+        }
     }
 
     /** Checks the columns that have a loss. In a prompt, masks do not matter. */
