@@ -202,6 +202,14 @@ class TablesIT {
                 .isEqualTo(expected);
         assertThat(score(saved, rows.drop("history"), "instruction")).isNotEqualTo(expected);
         assertThat(score(saved, rows.drop("input"), "instruction")).isNotEqualTo(expected);
+        assertThatTheInputIsNeeded(saved, rows, expected);
+        SamplingSettings greedy = new SamplingSettings(0, 0, 1, 0, 8);
+        assertThat(answers(saved.answered(rows, "instruction", "said", greedy, RowSampling.one(1))))
+                .doesNotContainNull()
+                .isEqualTo(answers(trained.answered(chats, "messages", "said", greedy, RowSampling.one(1))));
+    }
+
+    private static void assertThatTheInputIsNeeded(TableModel saved, Dataset<Row> rows, double expected) {
         Dataset<Row> renamed = rows.withColumnRenamed("input", "number");
         assertThatThrownBy(() -> saved.answered(renamed, "", "said", SETTINGS, RowSampling.one(1)))
                 .hasMessageContainingAll("Missing value: the column input", "the table has instruction, number");
@@ -209,10 +217,6 @@ class TablesIT {
                 .isEqualTo(score(saved, rows.drop("input"), "instruction"));
         assertThat(score(saved, renamed.selectExpr("'Add one.\\n\\n41' whole", "history", "output"), "whole"))
                 .isEqualTo(expected);
-        SamplingSettings greedy = new SamplingSettings(0, 0, 1, 0, 8);
-        assertThat(answers(saved.answered(rows, "instruction", "said", greedy, RowSampling.one(1))))
-                .doesNotContainNull()
-                .isEqualTo(answers(trained.answered(chats, "messages", "said", greedy, RowSampling.one(1))));
     }
 
     private static double score(TableModel scorer, Dataset<Row> table, String input) {
