@@ -164,7 +164,8 @@ def _converted(value: Any, kind: DataType) -> Any:
 
 
 def _has_transform(table: Any) -> bool:
-    return hasattr(table, "with_transform") and table.format["type"] == "custom"
+    # A DataFrame of Spark Connect has every attribute, as a column.
+    return hasattr(type(table), "with_transform") and table.format["type"] == "custom"
 
 
 def warn_of_random_transform(table: Any, is_repeated: Callable[[int], bool]) -> None:

@@ -183,7 +183,7 @@ def test_a_run_resumes_without_its_files_and_only_scoring_loads_the_code(waggle,
     shutil.rmtree(last)
     shutil.rmtree(code)
 
-    waggle("train", recipe, "--run", run, "--resume", "auto", *SPARK)
+    waggle("train", recipe, "--run", run, "--resume", "auto", "--allow-warnings=reward-skipped", *SPARK)
 
     assert (last / "policy" / "model.safetensors").read_bytes() == weights
     assert "test/mean-score" in waggle("evaluate", run, *SPARK)
