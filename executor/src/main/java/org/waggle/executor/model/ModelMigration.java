@@ -62,7 +62,10 @@ public final class ModelMigration {
         return continuesAdapter || mayBePadded(model) || !model.hints().isEmpty();
     }
 
-    /** Returns a model with the tokenizer and the layout that it has in a run's checkpoint. */
+    /**
+     * Returns a model with the tokenizer and the layout that it has in a run's checkpoint. That checkpoint may instead
+     * hold another model, from an earlier phase, or a model without a tokenizer file.
+     */
     static Model asSaved(Model model, Storage storage, Path checkpoint) {
         ModelFolder saved =
                 new ModelFolder(storage, new Path(checkpoint, model.spec().name()));

@@ -74,10 +74,6 @@ public final class Models {
                 .orElse(models);
     }
 
-    /**
-     * Returns the model with the tokenizer saved in a checkpoint, or unchanged if there is none. The checkpoint may
-     * hold another model, from an earlier phase, or a model without a tokenizer file.
-     */
     private static Model open(String name, Recipe recipe, Storage storage) {
         ModelRecipe model = recipe.model(name);
         if (model == null) {
