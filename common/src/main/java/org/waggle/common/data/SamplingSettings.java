@@ -25,8 +25,8 @@ public record SamplingSettings(
         int minTokens,
 
         @Default("512")
-        @Doc("Maximum completion length in tokens, including EOS, >= 1. For the policy, the default is capped at"
-                + " half its context length.")
+        @Doc("Maximum completion length in tokens, including EOS, >= 1. For the policy, the default rises to the length"
+                + " that it was trained with, and is capped at half its context length.")
         int maxTokens,
 
         @Default("[]") @Doc("Stop strings. The completion is cut before the first match; [] for none.")

@@ -25,6 +25,7 @@ public record ShippedRecipe(Path file) implements OfflineContext {
             true,
             false,
             4096,
+            0,
             selection -> selection.equals("query-value")
                     ? List.of("q_proj", "v_proj")
                     : List.of("q_proj", "k_proj", "v_proj", "o_proj", "gate_proj", "up_proj", "down_proj"),

@@ -22,10 +22,14 @@ record CompletionLengths(AutoValues recipe, Optional<YamlNode> requested) {
 
     void adjust() {
         for (int i = 0; i < recipe.names("phases").size(); i++) {
-            adjust("phases[" + i + "].sampler");
+            String model = recipe.at("phases[" + i + "].model").orElse("");
+            int trained = recipe.at("models." + model + ".path")
+                    .map(path -> recipe.context().checkpoint(path).trainedTokens())
+                    .orElse(0);
+            adjust("phases[" + i + "].sampler", trained);
         }
         CompletionLimits.of(recipe.recipe()).ifPresent(limits -> inherit("evaluators", limits));
-        adjust("evaluators");
+        adjust("evaluators", 0);
     }
 
     private void inherit(String path, CompletionLimits limits) {
@@ -56,25 +60,32 @@ record CompletionLengths(AutoValues recipe, Optional<YamlNode> requested) {
         return YamlPath.child(settings, key).orElseThrow().place().equals(Term.DEFAULT_OF.of(key));
     }
 
-    private void adjust(String path) {
+    /** {@code trained} is the length that the model was trained to write, which a default must not cut off. */
+    private void adjust(String path, int trained) {
         if (recipe.node(path).orElse(null) instanceof YamlNode.Mapping mapping) {
+            int needed = CompletionLimits.hasLabels(mapping) ? 0 : trained;
             if (mapping.values().get(KEY) instanceof YamlNode.Scalar length && !SettingOverrides.isFromSet(length)) {
-                mapping.values().put(KEY, requested.orElseGet(() -> capped(length, path + "." + KEY)));
+                int least = CompletionLimits.hasLimits(mapping) ? needed : 0;
+                mapping.values().put(KEY, requested.orElseGet(() -> fitted(length, path + "." + KEY, least)));
             }
-            mapping.values().keySet().forEach(key -> adjust(path + "." + key));
+            mapping.values().keySet().forEach(key -> adjust(path + "." + key, needed));
         }
     }
 
-    private YamlNode capped(YamlNode.Scalar length, String path) {
+    private YamlNode fitted(YamlNode.Scalar length, String path, int least) {
         if (!length.place().equals(Term.DEFAULT_OF.of(KEY))) {
             return length;
         }
+        int usual = (Integer) ScalarReader.read(int.class, length, path);
         int cap = Math.max(1, defaultTokens().orElse(Integer.MAX_VALUE));
-        if ((Integer) ScalarReader.read(int.class, length, path) <= cap) {
+        int tokens = Math.min(cap, Math.max(usual, least));
+        if (tokens == usual) {
             return length;
         }
-        recipe.context().decided(path, String.valueOf(cap), "half the model's context length, or its usual steps");
-        return new YamlNode.Scalar(String.valueOf(cap), false, Term.AUTO_OF.of(path));
+        String rule =
+                tokens < cap ? "as in the model's training" : "half the model's context length, or its usual steps";
+        recipe.context().decided(path, String.valueOf(tokens), rule);
+        return new YamlNode.Scalar(String.valueOf(tokens), false, Term.AUTO_OF.of(path));
     }
 
     /**

@@ -1,7 +1,6 @@
 package org.waggle.common.recipe.resolve;
 
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.waggle.common.message.Term;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.yaml.RecordReader;
@@ -47,15 +46,10 @@ record ImpliedDefaults(AutoValues recipe, SettingOverrides settings) {
             // The phase may have 10 steps or 100,000, and needs evaluations to choose its best checkpoint from.
             replaceDefault(phase, "evaluate-every", "0.1");
         }
-        if (Stream.of("objective.desirable-weight", "objective.undesirable-weight")
-                .flatMap(key -> YamlPath.at(phase, key).stream())
-                .anyMatch(weight -> weight.origin().isStated())) {
+        if (isStated(phase, "objective.desirable-weight") || isStated(phase, "objective.undesirable-weight")) {
             replaceDefault(phase, "objective.balanced", "false");
         }
-        if (YamlPath.at(phase, "optimizer.learning-rate")
-                        .filter(rate -> rate.origin().isStated())
-                        .isPresent()
-                || isTuned()) {
+        if (isStated(phase, "optimizer.learning-rate") || isTuned()) {
             replaceDefault(phase, "optimizer.usual-updates", "0");
         }
         // In transformers, the schedule with a warmup is constant_with_warmup.
@@ -71,9 +65,13 @@ record ImpliedDefaults(AutoValues recipe, SettingOverrides settings) {
     }
 
     private static void replaceDefault(YamlNode phase, String path, String value) {
-        YamlPath.at(phase, path)
-                .filter(old -> !old.origin().isStated())
-                .ifPresent(old -> replace(phase, path, value, ""));
+        if (YamlPath.at(phase, path).isPresent() && !isStated(phase, path)) {
+            replace(phase, path, value, "");
+        }
+    }
+
+    private static boolean isStated(YamlNode phase, String path) {
+        return YamlPath.at(phase, path).filter(node -> node.origin().isStated()).isPresent();
     }
 
     private static void replace(YamlNode node, String path, String value, String cause) {

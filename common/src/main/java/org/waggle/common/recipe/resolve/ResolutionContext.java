@@ -40,6 +40,7 @@ public interface ResolutionContext {
      * @param isAdapter whether the folder holds an adapter; the numbers then describe its base model
      * @param defaultTokens cap on the default of {@code max-tokens}: half the context length, or a diffusion model's
      *     default number of steps; {@link Integer#MAX_VALUE} for an encoder
+     * @param trainedTokens the length that its completions could reach in earlier training; 0 if that is unknown
      * @param loraTargets gives the module names for a selection such as {@code all-linear}
      * @param missingStop gives the token with which its chat template ends a turn, if generation does not stop at it
      */
@@ -50,6 +51,7 @@ public interface ResolutionContext {
             boolean isDecoder,
             boolean isAdapter,
             int defaultTokens,
+            int trainedTokens,
             Function<String, List<String>> loraTargets,
             Supplier<Optional<String>> missingStop) {}
 

@@ -13,7 +13,7 @@ import org.waggle.common.recipe.resolve.ResolutionContext.Checkpoint;
 class AutoLearningRateTest {
     private static double rate(String argument, int width, boolean isDecoder, boolean isAdapted) {
         Checkpoint model =
-                new Checkpoint(100_000_000, true, width, isDecoder, false, 512, any -> List.of(), Optional::empty);
+                new Checkpoint(100_000_000, true, width, isDecoder, false, 512, 0, any -> List.of(), Optional::empty);
         return new AutoLearningRate(
                         Optional.of(argument).filter(text -> !text.isEmpty()), Optional.of(model), isAdapted)
                 .value()

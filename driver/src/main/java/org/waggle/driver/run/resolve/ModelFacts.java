@@ -5,9 +5,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.waggle.common.recipe.AdapterRecipe;
 import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.common.recipe.resolve.CompletionLimits;
 import org.waggle.common.recipe.resolve.ResolutionContext.Checkpoint;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
+import org.waggle.executor.model.ModelFolder;
 import org.waggle.executor.model.ModelSource;
 import org.waggle.executor.model.lora.LoraSelection;
 import org.waggle.executor.model.policy.ModelSpec;
@@ -15,6 +17,7 @@ import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.prompt.PromptInspection;
 import org.waggle.executor.prompt.image.ImageProcessor;
+import org.waggle.executor.rollout.inference.SavedLimits;
 
 /** What resolving a recipe finds out about its models. Each is read once, for all keys. */
 public final class ModelFacts {
@@ -39,7 +42,8 @@ public final class ModelFacts {
     /** Returns the facts about a model. {@code warn} receives the warnings about a selection of LoRA targets. */
     Checkpoint of(String name, Consumer<Warning> warn) {
         return known.computeIfAbsent(name, any -> {
-            ModelSpec model = ModelSource.resolve(storage, name).folder().spec();
+            ModelFolder folder = ModelSource.resolve(storage, name).folder();
+            ModelSpec model = folder.spec();
             return new Checkpoint(
                     model.shape().layout().size(),
                     ChatTemplate.of(model.files()).isPresent(),
@@ -47,6 +51,11 @@ public final class ModelFacts {
                     model.modality().select(text -> !text.isEncoder(), media -> false),
                     model.adapter() instanceof AdapterRecipe.Lora,
                     model.modality().samplingDefaults().maxTokens(),
+                    new SavedLimits(storage, folder.folder())
+                            .read()
+                            .filter(limits -> !limits.ofEpisodes())
+                            .map(CompletionLimits::maxTokens)
+                            .orElse(0),
                     selection -> new LoraSelection(model.shape(), selection).targets(warn),
                     () -> new PromptInspection(TokenizerCache.prompts(model.files(), new PromptRecipe.Plain()))
                             .endOfTurnWithoutStop());

@@ -20,7 +20,7 @@ import org.waggle.executor.model.SavedSettings;
  */
 public record SavedLimits(Storage storage, Path folder) {
     /** Returns a model's limits; empty if they are unknown, or the usual ones suffice. */
-    Optional<CompletionLimits> read() {
+    public Optional<CompletionLimits> read() {
         return inFile().or(() -> new ModelFolder(storage, folder).run().flatMap(this::ofRun));
     }
 
