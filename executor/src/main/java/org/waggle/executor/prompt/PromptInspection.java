@@ -1,6 +1,7 @@
 package org.waggle.executor.prompt;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -11,6 +12,18 @@ import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /** Detects likely surprises in a model's input, such as special tokens in messages or a missing stop token. */
 public record PromptInspection(Prompts prompts) {
+    /** The start of a message about what {@link #omitted} returns. */
+    public static final String OMITS = "the model's chat template leaves out ";
+
+    /**
+     * Describes the parts of a valid problem that the chat template omits, each with a remedy.
+     *
+     * @param isCompleted whether a completion follows the prompt, as in supervised training
+     */
+    public List<String> omitted(Problem problem, boolean isCompleted) {
+        return isCompleted ? prompts.omittedWhenCompleted(problem) : prompts.omitted(problem);
+    }
+
     /** Whether the chat template is applied to a problem. */
     public boolean usesTemplate(Problem problem) {
         return prompts.usesTemplate(problem);

@@ -2,6 +2,7 @@ package org.waggle.driver.dataset.validation;
 
 import org.waggle.common.message.Term;
 import org.waggle.common.warning.WarningKind;
+import org.waggle.executor.prompt.PromptInspection;
 
 /** A warning about a valid row that will probably not train the model as the user expects. */
 enum RowHint {
@@ -20,6 +21,7 @@ enum RowHint {
     SETTINGS_UNUSED(
             WarningKind.RENDERED_PROMPT_LACKS_PART,
             "already rendered prompts are used as they are, without %s (render them with it, or pass messages)"),
+    OMITTED(WarningKind.TEMPLATE_OMITS_PART, PromptInspection.OMITS + "%s"),
     ATTENTION_MASK(
             WarningKind.UNAPPLIED_ATTENTION_MASK,
             "column '%1$s' is not applied, so the padding that it marks is part of the examples (add %1$s: %1$s to task.columns)"),

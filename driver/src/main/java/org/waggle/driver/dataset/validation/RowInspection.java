@@ -55,6 +55,11 @@ record RowInspection(RowTask settings, RequiredColumns required, ModelSpec model
                     .ifPresent(marker -> found.put(RowHint.OTHER_TEMPLATE, marker));
             inspectPrompt(problem, found);
             inspectArguments(problem, found);
+            // The environment decides what an episode's template gets.
+            if (!required.consumers().openEpisodes()) {
+                prompts.omitted(problem, required.reply() || required.pair())
+                        .forEach(part -> found.putIfAbsent(RowHint.OMITTED, part));
+            }
             flaw(problem).ifPresent(flaw -> found.put(RowHint.TRAINED_ANYWAY, flaw));
         }
         return found;

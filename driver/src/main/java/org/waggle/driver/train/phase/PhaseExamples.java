@@ -66,7 +66,7 @@ public record PhaseExamples(
         implements Serializable {
     static final String PROMPT_ONLY = "prompt only";
 
-    /** The number of problems that are searched for parts that the chat template omits. */
+    /** The number of problems that are searched for omitted parts and a missing stop token. */
     private static final int PROBED = 64;
 
     /** The characters shown at each end of a long ground truth. */
@@ -166,10 +166,14 @@ public record PhaseExamples(
                                 .skip(1)
                                 .map(this::problem))
                 .toList();
+        // A snapshot has probed each of its rows.
+        boolean isProbed = task.component() instanceof SnapshotTask && !opensEpisodes();
+        boolean isCompleted = !phase.signals().contains(TrainingSignal.REWARDS);
         Stream<Warning> omitted = probed.stream()
-                .flatMap(problem -> omitted(prompts, problem).stream())
+                .filter(any -> !isProbed)
+                .flatMap(problem -> new PromptInspection(prompts).omitted(problem, isCompleted).stream())
                 .distinct()
-                .map(part -> WarningKind.TEMPLATE_OMITS_PART.of("the model's chat template leaves out " + part));
+                .map(part -> WarningKind.TEMPLATE_OMITS_PART.of(PromptInspection.OMITS + part));
         return Stream.concat(omitted, RunRules.of(model).hints(this, probed).stream())
                 .toList();
     }
@@ -223,12 +227,6 @@ public record PhaseExamples(
                 ? phase.example(model, task, seed, index, problem)
                 : List.of(ExampleSequence.prompt(
                         new EpisodeFormat(TokenizerCache.prompts(model), problem.chat(), problem).prompt()));
-    }
-
-    private List<String> omitted(Prompts prompts, Problem problem) {
-        return phase.signals().contains(TrainingSignal.REWARDS)
-                ? prompts.omitted(problem)
-                : prompts.omittedWhenCompleted(problem);
     }
 
     private String legend() {
