@@ -38,7 +38,7 @@ def random_image(mode, seed=0):
     rng = np.random.default_rng(seed)
     values = noise(rng, *rng.integers(9, 40, 2), 4)
     if mode == "I;16":
-        return Image.fromarray(values[..., 0].astype(np.uint16) * rng.choice([1, 257], values.shape[:2]).astype(np.uint16))
+        return Image.fromarray(values[..., 0].astype(np.uint16))
     if mode == "CMYK":
         return Image.frombytes(mode, values.shape[1::-1], values.tobytes())
     return Image.fromarray(values if "A" in mode else values[..., :3]).convert(mode)
@@ -60,6 +60,13 @@ def errors(waggle, file):
 def test_files_have_the_pixels_of_transformers(waggle, kind, mode, options):
     for seed, orientation in enumerate([None, *range(1, 9)]):
         assert errors(waggle, encoded(random_image(mode, seed), kind, orientation, **options)).max() == 0, orientation
+
+
+def test_gray_levels_that_pillow_would_clip_are_refused(waggle):
+    scan = Image.fromarray(np.full((9, 9), 3000, np.uint16))
+
+    with pytest.raises(Py4JJavaError, match="convert it to 8 bits"):
+        errors(waggle, encoded(scan))
 
 
 def test_every_level_is_blended_with_white_and_black_ink_as_in_pillow(waggle):

@@ -51,10 +51,14 @@ interface Colors {
     }
 
     private static Colors ofGray(int[] bits) {
-        // Pillow keeps the 16 bits of a lone gray channel, and then clips them instead of scaling them.
+        // Pillow keeps the 16 bits of a lone gray channel, and then clips them instead of scaling them. Scaled levels
+        // would train the model on other pixels than transformers serves it.
         boolean isClipped = bits.length == 1 && bits[0] > Byte.SIZE;
         return (samples, at) -> {
-            int gray = isClipped ? Math.max(0, Math.min(FULL, samples[at])) : level(samples[at], bits[0]);
+            if (isClipped && samples[at] > FULL) {
+                throw RunException.input("Invalid image: gray levels above 255 would be white (convert it to 8 bits)");
+            }
+            int gray = isClipped ? Math.max(0, samples[at]) : level(samples[at], bits[0]);
             return color(FULL, gray, gray, gray);
         };
     }
