@@ -169,6 +169,24 @@ class DecontaminationIT {
                 .hasMessageContaining("none.csv");
     }
 
+    @Test
+    void aHeldOutQuestionIsFoundAsAUsersMessageInAPhasesRows() throws IOException {
+        HeldOut test = new HeldOut.Files(file("test.txt", Stream.of("Why?")));
+        Task measured =
+                opened(dataset(file("train.txt", Stream.of("How?")), test, new Decontamination.None()), NOTHING);
+        String chats = file(
+                "chats.jsonl",
+                Stream.of("Why?", "Who?").map("{\"prompt\": [{\"content\": \"%s\", \"role\": \"user\"}]}"::formatted));
+        Dataset own = Dataset.whole(
+                chats, DataFormat.JSONL, Map.of("messages", "prompt"), BadRowAction.DROP, BadRowAction.REFUSE);
+
+        Task task = opened(
+                own,
+                new RequiredColumns(false, false, false, new TreeMap<>(), new TreeMap<>(), measured, Consumers.NONE));
+
+        assertThat(trained(task)).containsExactly("Who?");
+    }
+
     /** Asks another task's questions again. */
     private record Asked(Task task) implements DerivedTask {
         @Override

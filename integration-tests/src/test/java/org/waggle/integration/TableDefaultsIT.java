@@ -178,6 +178,32 @@ class TableDefaultsIT {
         assertThat(List.of(sampled, limit())).containsExactly(1, 500);
     }
 
+    @Test
+    void rlAllowsForTheCompletionsThatItsModelHasLearned() throws IOException {
+        train(10, n -> "1".repeat(799), "phases: [{type: sft, steps: 1}]");
+
+        Waggle.Outcome shown = Waggle.run(
+                "check", "--model", run().root().toString(), "--data", folder + "/rows.jsonl", "--reward", "math");
+
+        assertThat(shown.out()).as(shown.err()).contains("max-tokens: 1000 (as in the model's training)");
+    }
+
+    @Test
+    void aPhasesOwnRowsLoseTheQuestionsThatTheRunHoldsOut() throws IOException {
+        String own = "{type: sft, steps: 1, task: {path: %s/rows.jsonl, held-out: 0}}".formatted(folder);
+
+        Waggle.Outcome outcome = train(
+                20,
+                String::valueOf,
+                "rewards: random\nphases: [%s, %s]".formatted(own, GRPO.formatted(1)),
+                "--set",
+                "task.held-out=6");
+
+        assertThat(outcome.out())
+                .as(outcome.err())
+                .contains("20 rows: 14 to train on, 0 held out, 6 dropped as held out elsewhere");
+    }
+
     private int limit() {
         TableModel trained = TableModel.open(SharedSpark.session(), run().root().toString());
         return Objects.requireNonNull(trained.model().limits()).maxTokens();

@@ -156,6 +156,17 @@ public final class RowMessages {
         return Optional.empty();
     }
 
+    /**
+     * Returns a problem whose conversation is only a user's text as the problem with that text, and any other as it is.
+     */
+    public static Problem asTextIfLone(Problem problem) {
+        JsonNode messages = messages(problem.chat());
+        JsonNode content = messages.path(0).path(CONTENT);
+        return messages.size() == 1 && is(messages.get(0), USER) && content.isTextual()
+                ? new Problem(problem.id(), content.asText(), Chat.NONE, problem.answer(), problem.extra())
+                : problem;
+    }
+
     private static JsonNode messages(Chat chat) {
         return CellJson.parsed(JsonNodeFactory.instance.textNode(chat.json())).path(RowTask.MESSAGES);
     }

@@ -216,6 +216,7 @@ public record Snapshot(
         for (DataOrigin set : heldOut) {
             rows = rows.union(validatedRows(set, true, buckets));
         }
+        rows = new EvaluationQuestions(this).removedFrom(rows);
         rows = before.isEmpty() ? rows : rows.union(PreviousHeldOut.rows(session(), before, buckets));
         return settings.decontaminate() instanceof Decontamination.NGrams grams
                 ? decontaminated(rows, grams, buckets, folder)

@@ -125,7 +125,7 @@ public final class ValidatedRows {
     /**
      * Returns the question's fingerprint. The same text about other images or another database is a different question.
      */
-    static Fingerprint question(Problem problem) {
+    public static Fingerprint question(Problem problem) {
         Fingerprint words = Fingerprint.question(
                 problem.chat().isEmpty() ? problem.prompt() : problem.chat().json());
         String subject = database(problem) + problem.extra().getOrDefault(ReservedExtra.IMAGES, "");

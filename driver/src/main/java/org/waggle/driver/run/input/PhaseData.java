@@ -2,7 +2,6 @@ package org.waggle.driver.run.input;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.recipe.PhaseRecipe;
@@ -12,7 +11,6 @@ import org.waggle.common.warning.Log;
 import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.snapshot.SnapshotManifest;
-import org.waggle.driver.dataset.tables.TableSnapshots;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.executor.model.Models;
@@ -51,7 +49,8 @@ public record PhaseData(JavaSparkContext spark, RunFolder folder, Log log) {
         Log progress = log.progressOnly();
         ModelSpec model =
                 Models.ofRun(part, HadoopSettings.storage(spark), folder).get(0).spec();
-        Recipe bound = new TableSnapshots(spark, folder.tables(), Optional.empty(), progress).bind(part);
+        // The phase must not train on what the recipe's own task holds out.
+        Recipe bound = RunData.opened(spark, part, folder, progress);
         return Datasets.opened(
                 spark,
                 phase.task(),
