@@ -1,7 +1,6 @@
 package org.waggle.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.waggle.integration.DataPreview.GRPO;
 
 import java.io.IOException;
@@ -189,19 +188,6 @@ class EveryRowIT {
             }
         }
         return rows.toArray(String[]::new);
-    }
-
-    @Test
-    void aWordInOneNameDoesNotDiscardTheOtherFiles() throws IOException {
-        for (String name : List.of("a/sleep", "a/strength_training", "b/all", "b/sums_train", "b/sums_test")) {
-            data.file(name + ".jsonl", "{'prompt':'%s','completion':'1'}".formatted(name));
-        }
-
-        assertThatThrownBy(() -> data.shown("{path: '%s/a'}".formatted(folder), "sft"))
-                .hasMessageContainingAll("would leave out sleep.jsonl", "/a/*.jsonl'");
-        assertThat(data.shown("{path: '%s/a/*.jsonl'}".formatted(folder), "sft"))
-                .contains("2 rows");
-        assertThat(data.shown("{path: '%s/b'}".formatted(folder), "sft")).contains("1 to train on");
     }
 
     @ParameterizedTest

@@ -65,6 +65,9 @@ record AnswerChoices(List<String> texts, List<String> labels) {
                     "column '%s' is %s (must be a list of choices, in CSV as JSON)",
                     row.column(RowTask.CHOICES), RowValues.kind(value));
         }
+        if (isFirstCorrect(row)) {
+            return shuffled(row, Json.elements(value));
+        }
         return of(
                 Json.elements(value).map(item -> item.has("text") ? item.path("text") : item),
                 value.findValuesAsText("label").stream());
@@ -77,16 +80,24 @@ record AnswerChoices(List<String> texts, List<String> labels) {
                 choices.put(role.substring(RowTask.CHOICE.length()), row.value(role));
             }
         }
-        if (isAnswerAChoice(row)) {
-            // Otherwise the correct choice would have the same letter in every row.
-            String prompt = row.text(RowTask.PROMPT);
-            return of(
-                    choices.values().stream()
-                            .sorted(Comparator.comparing(
-                                    choice -> Fingerprint.of(prompt + choice).name())),
-                    Stream.empty());
-        }
-        return of(choices.values().stream(), choices.keySet().stream());
+        return isAnswerAChoice(row)
+                ? shuffled(row, choices.values().stream())
+                : of(choices.values().stream(), choices.keySet().stream());
+    }
+
+    /** In the data's order, the correct choice would have the same letter in every row. */
+    private static AnswerChoices shuffled(RoleValues row, Stream<JsonNode> choices) throws BadRow {
+        String prompt = row.text(RowTask.PROMPT);
+        return of(
+                choices.sorted(Comparator.comparing(
+                        choice -> Fingerprint.of(prompt + choice).name())),
+                Stream.empty());
+    }
+
+    /** TruthfulQA lists the correct choice first. */
+    private static boolean isFirstCorrect(RoleValues row) throws BadRow {
+        return row.column(RowTask.CHOICES).equals("mc1_targets.choices")
+                && row.value(RowTask.ANSWER).path(0).asInt() == 1;
     }
 
     private static AnswerChoices of(Stream<JsonNode> texts, Stream<String> labels) {
@@ -132,6 +143,10 @@ record AnswerChoices(List<String> texts, List<String> labels) {
 
     private int index(RoleValues row, String key) throws BadRow {
         JsonNode value = row.value(RowTask.ANSWER);
+        if (isFirstCorrect(row)) {
+            return texts.indexOf(
+                    RowValues.shown(row.value(RowTask.CHOICES).path(0)).strip());
+        }
         if (value.isArray()) {
             List<Integer> marks =
                     Json.elements(value).map(mark -> mark.asInt(-1)).toList();

@@ -54,6 +54,9 @@ final class CommonColumns {
     private static void assignPrompt(Roles roles) {
         Schema schema = roles.schema();
         Optional<String> prompt = roles.free(PROMPTS.toArray(String[]::new))
+                .map(column -> column.strip().equalsIgnoreCase(RowTask.TEXT)
+                        ? besideText(roles).orElse(column)
+                        : column)
                 .or(() -> roles.free("input")
                         .filter(column -> !schema.sample(column).isObject()));
         prompt.filter(column -> isConversation(schema.sample(column)))
@@ -71,6 +74,13 @@ final class CommonColumns {
                     .filter(schema::isList)
                     .ifPresent(column -> roles.columns().put(RowTask.HISTORY, column));
         }
+    }
+
+    /** Returns the question of rows with a reply, if their {@code text} is its passage or was made from it. */
+    private static Optional<String> besideText(Roles roles) {
+        return roles.free("query")
+                .or(() -> roles.free("input").filter(any -> roles.schema().hasDerivedTexts()))
+                .filter(any -> roles.hasReply());
     }
 
     private static boolean isConversation(JsonNode sample) {

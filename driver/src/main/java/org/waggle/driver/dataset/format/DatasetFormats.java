@@ -117,10 +117,16 @@ public final class DatasetFormats {
      *     them
      */
     public static SortedMap<String, String> roles(Schema schema, String path, Consumer<List<String>> measure) {
-        List<String> numbering = MultipleChoice.numberingColumns(new Roles(schema, roles(schema, path)))
+        Roles byTypes = new Roles(schema, roles(schema, path));
+        // A column of numbers holds ratings only if they are in [-1, 1].
+        Stream<String> rating = Stream.of(byTypes.column(RowTask.LABEL))
+                .filter(column ->
+                        schema.names().contains(column) && schema.sample(column).isNumber());
+        List<String> deciding = Stream.concat(MultipleChoice.numberingColumns(byTypes), rating)
+                .distinct()
                 .toList();
-        if (!numbering.isEmpty()) {
-            measure.accept(numbering);
+        if (!deciding.isEmpty()) {
+            measure.accept(deciding);
         }
         return roles(schema, path);
     }

@@ -24,11 +24,15 @@ record Dolly() implements DatasetFormat {
                     "premise",
                     "history");
         }
-        if (roles.isIn(RowTask.PROMPT, "question")) {
+        boolean isQuestion = roles.isIn(RowTask.PROMPT, "question");
+        if (isQuestion) {
             roles.assign(RowTask.CONTEXT, "instruction");
-            if (roles.schema().hasPassages()) {
-                roles.assign(RowTask.CONTEXT, RowTask.TEXT);
-            }
+        }
+        // Beside an instruction or a query alone, a text may be the reply.
+        boolean isAnswered =
+                roles.hasReply() && (roles.isIn(RowTask.PROMPT, "instruction") || roles.isIn(RowTask.PROMPT, "query"));
+        if ((isQuestion || isAnswered) && roles.schema().hasPassages()) {
+            roles.assign(RowTask.CONTEXT, RowTask.TEXT);
         }
     }
 

@@ -16,7 +16,9 @@ record PromptCompletion() implements DatasetFormat {
     /** A worked solution beside the ground truth, or the summary of a text, is the completion if there is no other. */
     @Override
     public void assign(Roles roles) {
-        if (!roles.has(RowTask.PROMPT) || roles.has(RowTask.CHOSEN) || DatasetFormats.hasChoices(roles.columns())) {
+        // Messages in a column of another name may end with the reply.
+        boolean isAsked = roles.has(RowTask.PROMPT) || roles.isIn(RowTask.MESSAGES, RowTask.PROMPT);
+        if (!isAsked || roles.has(RowTask.CHOSEN) || DatasetFormats.hasChoices(roles.columns())) {
             return;
         }
         Schema schema = roles.schema();

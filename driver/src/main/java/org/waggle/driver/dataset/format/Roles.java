@@ -35,6 +35,10 @@ record Roles(Schema schema, SortedMap<String, String> columns) {
         return has(RowTask.PROMPT) || has(RowTask.MESSAGES);
     }
 
+    boolean hasReply() {
+        return has(RowTask.COMPLETION) || has(RowTask.ANSWER);
+    }
+
     /** Returns the column of a role; empty if there is none. */
     String column(String role) {
         return columns.getOrDefault(role, "");

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -65,22 +66,26 @@ public record FolderLayout(DataFormat format, List<Config> declared) {
     }
 
     /**
-     * Marks the validation and test files among those that a pattern matches. If it matches no others, they are meant.
+     * Marks the validation and test files among those that a pattern matches, or whose folders it matches, unless they
+     * have a split already. If it matches no others, they are meant.
      *
      * @param names the path of each file below the folder that holds all matches
      */
     public static List<DataFile> assignMatches(List<DataFile> files, Function<DataFile, String> names) {
         Function<DataFile, SplitName> split =
                 names.andThen(SplitName.among(files.stream().map(names).toList()));
-        Set<SplitName> splits = files.stream().map(split).collect(Collectors.toSet());
-        if (splits.stream().allMatch(SplitName::isHeldOut)) {
+        Predicate<DataFile> isHeldOut = file -> file.use() == Use.TRAIN
+                && file.group().isEmpty()
+                && split.apply(file).isHeldOut();
+        if (files.stream().filter(file -> file.use() == Use.TRAIN).allMatch(isHeldOut)) {
             return files;
         }
-        Map<SplitName, Use> uses = uses(splits);
+        Map<SplitName, Use> uses =
+                uses(files.stream().filter(isHeldOut).map(split).collect(Collectors.toSet()));
         return files.stream()
                 .map(file -> {
                     SplitName own = split.apply(file);
-                    return own.isHeldOut()
+                    return isHeldOut.test(file)
                             ? file.as(uses.getOrDefault(own, Use.OTHER_SPLIT), own.name() + " split", own.name())
                             : file;
                 })

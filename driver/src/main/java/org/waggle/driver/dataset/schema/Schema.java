@@ -24,7 +24,7 @@ import org.waggle.executor.prompt.task.Labels;
 
 /** The columns of a dataset, merged over its rows. Each keeps one shortened sample of its most general type. */
 public final class Schema implements Serializable {
-    /** The placeholder value for a numeric or boolean column in {@link #addTypes}. */
+    /** The placeholder value for a numeric column in {@link #addTypes}. */
     private static final JsonNode ANY_SCALAR = JsonNodeFactory.instance.numberNode(0);
 
     /** The placeholder value for a text column of which only the type is known. */
@@ -32,6 +32,9 @@ public final class Schema implements Serializable {
 
     /** The placeholder value for a binary column of which only the type is known. */
     public static final JsonNode ANY_BINARY = JsonNodeFactory.instance.textNode("some binary data");
+
+    /** The columns that a column {@code text} may be the passage of, or may have been made from. The first counts. */
+    public static final List<String> QUESTIONS = List.of("question", "instruction", "query", "input");
 
     private static final long serialVersionUID = 1;
     private static final Pattern NUMBER =
@@ -48,7 +51,7 @@ public final class Schema implements Serializable {
     private final Map<String, Range> indices = new HashMap<>();
     private final Map<String, Integer> longestLists = new HashMap<>();
 
-    /** The rows whose {@code text} lacks their {@code question}, minus those whose {@code text} contains it. */
+    /** The rows whose {@code text} lacks their question, minus those whose {@code text} contains it. */
     private long passages;
 
     private record Range(int min, int max) implements Serializable {
@@ -69,10 +72,12 @@ public final class Schema implements Serializable {
     public Schema add(JsonNode row) {
         row.properties().forEach(column -> measure(column.getKey(), column.getValue()));
         String text = text(row, "text");
-        String question = text(row, "question");
-        if (!text.isEmpty() && !question.isEmpty()) {
-            passages += text.contains(question) ? -1 : 1;
-        }
+        QUESTIONS.stream()
+                .filter(any -> !text.isEmpty())
+                .map(name -> text(row, name))
+                .filter(question -> !question.isEmpty())
+                .findFirst()
+                .ifPresent(question -> passages += text.contains(question) ? -1 : 1);
         return addTypes(row);
     }
 
@@ -85,12 +90,14 @@ public final class Schema implements Serializable {
         return "";
     }
 
-    /**
-     * Returns whether the column {@code text} holds a passage for the column {@code question}. A text that was made
-     * from the other columns contains the question, and would give the answer away.
-     */
+    /** Returns whether the column {@code text} holds a passage for a column of {@link #QUESTIONS}. */
     public boolean hasPassages() {
         return passages > 0;
+    }
+
+    /** Returns whether the column {@code text} contains the question, and so probably gives the answer away too. */
+    public boolean hasDerivedTexts() {
+        return passages < 0;
     }
 
     /** Merges a row of placeholders, which show the columns' types but not their ranges, and returns this schema. */
@@ -118,7 +125,10 @@ public final class Schema implements Serializable {
         if (type instanceof BinaryType) {
             return ANY_BINARY;
         }
-        return type instanceof NumericType || type instanceof BooleanType ? ANY_SCALAR : ANY_TEXT;
+        if (type instanceof BooleanType) {
+            return JsonNodeFactory.instance.booleanNode(false);
+        }
+        return type instanceof NumericType ? ANY_SCALAR : ANY_TEXT;
     }
 
     /** Merges the schema of further rows into this one. */
@@ -142,8 +152,7 @@ public final class Schema implements Serializable {
         longestLists.merge(column, length, Math::max);
     }
 
-    /** Records one value of a column, for {@link #spans}. */
-    public void measureScalar(String column, String value) {
+    private void measureScalar(String column, String value) {
         int index = INDEX.matcher(value).matches() ? Integer.parseInt(value) : -1;
         indices.merge(column, new Range(index, index), Range::and);
     }

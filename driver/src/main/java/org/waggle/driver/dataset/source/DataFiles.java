@@ -144,13 +144,12 @@ public record DataFiles(Storage storage, DataFormat format) {
         }
         List<FileStatus> matches = matches(path);
         Path root = root(matches);
-        List<DataFile> files = new ArrayList<>(FolderLayout.assignMatches(
-                matches.stream()
-                        .filter(status -> !status.isDirectory())
-                        .map(status -> new DataFile(status, status.getPath().getName(), Use.TRAIN, "", ""))
-                        .toList(),
-                file -> name(root, file.status())));
-        matches.stream().filter(FileStatus::isDirectory).forEach(folder -> files.addAll(inside(path, folder)));
+        List<DataFile> found = matches.stream()
+                .flatMap(match -> match.isDirectory()
+                        ? inside(path, match).stream()
+                        : Stream.of(new DataFile(match, match.getPath().getName(), Use.TRAIN, "", "")))
+                .toList();
+        List<DataFile> files = new ArrayList<>(FolderLayout.assignMatches(found, file -> name(root, file.status())));
         // The alternatives of a pattern may overlap, as in {en/*,*/train.jsonl}.
         Set<Map.Entry<Path, Use>> seen = new HashSet<>();
         files.removeIf(file -> !seen.add(Map.entry(file.status().getPath(), file.use())));

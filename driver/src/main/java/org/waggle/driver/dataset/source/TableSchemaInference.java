@@ -1,6 +1,7 @@
 package org.waggle.driver.dataset.source;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -93,8 +94,8 @@ public final class TableSchemaInference {
         if (!json.isEmpty()) {
             rows.accept(table -> sample(table, List.copyOf(json.values()), schema::addTypes));
         }
-        List<String> texts = Stream.of("question", "text")
-                .flatMap(name -> schema.find(name).stream())
+        List<String> texts = Stream.of(schema.find(Schema.QUESTIONS.toArray(String[]::new)), schema.find("text"))
+                .flatMap(Optional::stream)
                 .filter(name -> schema.sample(name).equals(Schema.ANY_TEXT))
                 .toList();
         if (texts.size() == 2) {
@@ -159,7 +160,8 @@ public final class TableSchemaInference {
             present.select(column.cast("string"))
                     .distinct()
                     .takeAsList(MAX_DISTINCT_VALUES)
-                    .forEach(row -> schema.measureScalar(name, row.getString(0)));
+                    .forEach(row ->
+                            schema.add(JsonNodeFactory.instance.objectNode().put(name, row.getString(0))));
         }
     }
 

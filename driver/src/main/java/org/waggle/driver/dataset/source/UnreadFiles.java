@@ -3,10 +3,12 @@ package org.waggle.driver.dataset.source;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
 import org.waggle.common.warning.WarningKind;
@@ -16,7 +18,6 @@ import org.waggle.driver.dataset.layout.FirstRows;
 import org.waggle.driver.dataset.layout.FolderLayout;
 import org.waggle.driver.dataset.layout.SplitName;
 import org.waggle.driver.dataset.schema.Quote;
-import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.executor.prompt.task.DataFormat;
 import org.waggle.executor.prompt.task.Dataset;
 
@@ -33,14 +34,13 @@ public record UnreadFiles(Storage storage, Dataset settings) {
     /** Splits for another stage of training, as UltraChat and UltraFeedback have them. */
     private static final Pattern STAGE = Pattern.compile("train_(sft|prefs|gen)");
 
-    /** A file or folder that is named only for the train split, or a shard of that split. */
-    private static final Pattern TRAIN_SPLIT =
-            Pattern.compile("(?is)(.*[/=])?train(ing)?([-_ ]?[0-9]|[./]|_\\w+-[0-9]{5}-of-).*");
+    /** Keywords of held-out splits that also end the names of topics, as in web-dev and unit-testing. */
+    private static final Pattern TOPIC = Pattern.compile("(?i)(?:.*/)?([^/]*\\p{L})[-_ ](?:dev|testing)\\.[^/]*");
 
     /**
      * Returns the warnings, given where the rows come from: the training rows first.
      *
-     * @throws RunException if files are skipped for one whose name may have the word "train" by chance
+     * @throws RunException if files with the dataset's columns would not be trained on, and may have been meant to be
      */
     public List<Warning> warnings(List<DataOrigin> origins) {
         if (settings.format() == DataFormat.IMAGES || !(origins.get(0) instanceof DataOrigin.Files)) {
@@ -58,6 +58,7 @@ public record UnreadFiles(Storage storage, Dataset settings) {
         List<DataFile> trained =
                 rest.stream().filter(file -> file.use() == Use.TRAIN).toList();
         refuseUnsplit(files, rest, trained);
+        refuseTopics(files, trained);
         return trained.isEmpty()
                 ? List.of()
                 : Stream.of(configurations(rest, trained.get(0)), skipped(rest, trained))
@@ -65,13 +66,11 @@ public record UnreadFiles(Storage storage, Dataset settings) {
                         .toList();
     }
 
-    /** Whether a file is named like train.csv, or like sums_train.csv beside sums_test.csv. */
+    /** Whether a file is like train.csv beside test.csv. Other files are then taken for the source of those. */
     private static boolean isSurelySplit(DataFile trained, List<DataFile> files) {
         List<String> subject = subject(trained);
-        return TRAIN_SPLIT.matcher(trained.name()).matches()
-                || files.stream()
-                        .anyMatch(file ->
-                                file.use() == Use.HELD_OUT && subject(file).equals(subject));
+        return files.stream()
+                .anyMatch(file -> file.use() == Use.HELD_OUT && subject(file).equals(subject));
     }
 
     private static List<String> subject(DataFile file) {
@@ -79,21 +78,56 @@ public record UnreadFiles(Storage storage, Dataset settings) {
     }
 
     private void refuseUnsplit(List<DataFile> files, List<DataFile> rest, List<DataFile> trained) {
+        Set<String> stems = trained.stream().map(UnreadFiles::stem).collect(Collectors.toSet());
         List<String> names = rest.stream()
-                .filter(file -> file.use() == Use.OTHER_SPLIT && file.note().isEmpty())
-                .filter(file -> file.status().getLen() > 0 && hasColumns(file))
+                .filter(file -> (file.use() == Use.OTHER_SPLIT && file.note().isEmpty()) || isInOtherFormat(file))
+                .filter(file -> file.status().getLen() > 0 && !stems.contains(stem(file)))
+                .filter(file -> columnsIn(file)
+                        .equals(Optional.of(Set.copyOf(settings.columns().values()))))
                 .map(DataFile::name)
                 .toList();
         if (!names.isEmpty() && !trained.isEmpty() && trained.stream().noneMatch(file -> isSurelySplit(file, files))) {
             throw RunException.input(
-                    "Cannot infer which files of data %s to train on: %s is named like a train split, which would leave"
-                            + " out %s (to read all, give a pattern of files as the data's path, such as '%s/%s';"
+                    "Cannot infer which files of data %s to train on: to read %s would leave"
+                            + " out %s (to read all, give a pattern of files of one format as the data's path, such as '%s/%s';"
                             + " otherwise name only the files to read)",
                     settings.path(),
                     trained.get(0).name(),
                     Quote.listed(names),
                     settings.path().replaceFirst("/$", ""),
                     names.get(0).replaceAll("[^/]+/", "*/").replaceFirst("[^/]+(?=\\.[^./]+$)", "*"));
+        }
+    }
+
+    private boolean isInOtherFormat(DataFile file) {
+        return file.use() == Use.NO_DATA
+                && !settings.format().fits(file.name())
+                && !SplitName.of(file.name()).isHeldOut();
+    }
+
+    /** Copies of a file in other formats have the same stem. */
+    private static String stem(DataFile file) {
+        return file.status().getPath().getName().split("\\.", 2)[0];
+    }
+
+    private void refuseTopics(List<DataFile> files, List<DataFile> trained) {
+        if (!settings.heldOut().paths().contains(settings.path())
+                || trained.stream().anyMatch(file -> !file.group().isEmpty())) {
+            return;
+        }
+        for (DataFile file : files) {
+            Matcher topic = TOPIC.matcher(file.name());
+            if (topic.matches()
+                    && !file.group().isEmpty()
+                    && trained.stream().noneMatch(other -> other.name().contains(topic.group(1)))) {
+                throw RunException.input(
+                        "Cannot infer which files of data %s to train on: %s is named like a held-out split, but no file"
+                                + " like its train split (to train on it, rename it; to hold it out, %s)",
+                        settings.path(),
+                        file.name(),
+                        Term.SET_ADVICE.of(
+                                "task.held-out=" + Storage.shown(file.status().getPath())));
+            }
         }
     }
 
@@ -162,14 +196,19 @@ public record UnreadFiles(Storage storage, Dataset settings) {
 
     /** Whether a file may have rows of this dataset. Side tables and descriptions share no column with it. */
     private boolean hasColumns(DataFile file) {
+        return columnsIn(file).map(columns -> !columns.isEmpty()).orElse(true);
+    }
+
+    /** Returns the columns with a role that a file has; empty if it cannot be read, unless it is any kind of JSON. */
+    private Optional<Set<String>> columnsIn(DataFile file) {
         try {
-            Optional<Schema> schema =
-                    format(file).map(format -> new FirstRows(storage, format, file.status()).schema());
-            return schema.isEmpty()
-                    || settings.columns().values().stream()
-                            .anyMatch(column -> !schema.get().sample(column).isMissingNode());
+            return format(file)
+                    .map(format -> new FirstRows(storage, format, file.status()).schema())
+                    .map(schema -> settings.columns().values().stream()
+                            .filter(column -> !schema.sample(column).isMissingNode())
+                            .collect(Collectors.toSet()));
         } catch (RunException e) {
-            return !file.name().endsWith(".json");
+            return file.name().endsWith(".json") ? Optional.of(Set.of()) : Optional.empty();
         }
     }
 

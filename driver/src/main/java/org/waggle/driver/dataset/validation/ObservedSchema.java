@@ -95,10 +95,12 @@ public record ObservedSchema(
      * Returns the warnings about the columns and rows; call it on the driver after the job.
      *
      * @param locations a {@link RowLocation#resolver}
+     * @throws org.waggle.common.failure.RunException if the meaning of a detected label is ambiguous
      */
     public List<Warning> warnings(RowTask settings, RequiredColumns required, Function<Row, String> locations) {
         Consumers consumers = required.consumers();
         PartitionSurvey survey = survey(settings);
+        survey.classes().refuse(settings);
         List<Warning> warnings = unread(survey, settings, consumers, locations);
         survey.prompts().warning().ifPresent(warnings::add);
         warnings.addAll(survey.rewards().warnings(consumers.train().rewards()));

@@ -14,6 +14,7 @@ public record PartitionSurvey(
         RepeatedPrompts prompts,
         RewardCoverage rewards,
         LabelBalance labels,
+        LabelClasses classes,
         LongestParts longest,
         HintCounts hints)
         implements Serializable {
@@ -26,6 +27,7 @@ public record PartitionSurvey(
                 new RepeatedPrompts(),
                 new RewardCoverage(),
                 new LabelBalance(),
+                new LabelClasses(),
                 new LongestParts(),
                 new HintCounts());
     }
@@ -53,6 +55,7 @@ public record PartitionSurvey(
         prompts.addAll(later.prompts);
         rewards.addAll(later.rewards);
         labels.addAll(later.labels);
+        classes.addAll(later.classes);
         longest.addAll(later.longest);
         hints.addAll(later.hints);
     }

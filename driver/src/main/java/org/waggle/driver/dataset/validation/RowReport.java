@@ -40,6 +40,9 @@ record RowReport(
         try {
             if (rules.surveysRows()) {
                 survey.count(problem, ValidatedRows.status(examined), required);
+                if (required.consumers().imitate()) {
+                    survey.classes().add(settings, problem);
+                }
                 survey(row, preview, problem, survey, place);
             }
         } catch (BadRow e) {

@@ -179,12 +179,16 @@ class DatasetFormatsTest {
         assertThat(problem.answer()).isEqualTo("B");
     }
 
-    @Test
-    void aCorrectAnswerBesideDistractorsGetsEveryLetter() throws Exception {
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{'question':'q%d','correct_answer':'tin','distractor1':'oak','distractor2':'ash'}",
+                "{'question':'q%d','mc1_targets':{'choices':['tin','oak','ash'],'labels':[1,0,0]}}"
+            })
+    void aCorrectAnswerThatIsStoredFirstGetsEveryLetter(String text) throws Exception {
         Set<String> letters = new TreeSet<>();
         for (int i = 0; i < 20; i++) {
-            Problem problem = problem(row(
-                    "{'question':'q%d','correct_answer':'tin','distractor1':'oak','distractor2':'ash'}".formatted(i)));
+            Problem problem = problem(row(text.formatted(i)));
             assertThat(problem.prompt()).contains(problem.answer() + ". tin");
             letters.add(problem.answer());
         }

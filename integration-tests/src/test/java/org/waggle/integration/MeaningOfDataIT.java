@@ -1,0 +1,141 @@
+package org.waggle.integration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Files and columns whose names could mean two things get the right meaning, or stop the run. */
+@ExtendWith(SharedSpark.class)
+@Tag("slow")
+class MeaningOfDataIT {
+    @TempDir
+    Path folder;
+
+    private DataPreview data;
+
+    @BeforeEach
+    void createModel() throws IOException {
+        data = new DataPreview(folder);
+    }
+
+    @Test
+    void aWordInOneNameDoesNotDiscardTheOtherFiles() throws IOException {
+        for (String name : List.of("a/sleep", "a/strength_training", "b/all", "b/sums_train", "b/sums_test")) {
+            data.file(name + ".jsonl", "{'prompt':'%s','completion':'1'}".formatted(name));
+        }
+
+        assertThatThrownBy(() -> data.shown("{path: '%s/a'}".formatted(folder), "sft"))
+                .hasMessageContainingAll("would leave out sleep.jsonl", "/a/*.jsonl'");
+        assertThat(data.shown("{path: '%s/a/*.jsonl'}".formatted(folder), "sft"))
+                .contains("2 rows");
+        assertThat(data.shown("{path: '%s/b'}".formatted(folder), "sft")).contains("1 to train on");
+    }
+
+    @Test
+    void aTopicThatEndsLikeASplitIsNotHeldOutUnasked() throws IOException {
+        for (String name : List.of("a/billing", "a/web-dev", "b/sums", "b/sums-dev")) {
+            data.file(name + ".jsonl", "{'prompt':'%s','completion':'1'}".formatted(name));
+        }
+
+        assertThatThrownBy(() -> data.shown("{path: '%s/a'}".formatted(folder), "sft"))
+                .hasMessageContaining("web-dev.jsonl is named like a held-out split");
+        assertThat(data.shown("{path: '%1$s/a', held-out: '%1$s/a/web-dev.jsonl'}".formatted(folder), "sft"))
+                .contains("1 to train on, 1 held out");
+        assertThat(data.shown("{path: '%s/b'}".formatted(folder), "sft")).contains("1 to train on, 1 held out");
+    }
+
+    @Test
+    void oneRowAmongManyIsEnoughToFindWhatTheTemplateOmits() throws IOException {
+        String row = "{'messages':[{'role':'user','content':'Q%d'},{'role':'assistant','content':'A'%s}]}";
+        String task = data.file(
+                "a.jsonl",
+                IntStream.range(0, 2000)
+                        .mapToObj(i -> row.formatted(i, i == 1500 ? ",'reasoning_content':'Hm'" : ""))
+                        .toArray(String[]::new));
+
+        data.shown(task, "sft");
+
+        assertThat(data.refusals()).singleElement().asString().contains("completion's reasoning", "1 row", "1501");
+    }
+
+    @Test
+    void aSolutionBesideAConversationalPromptIsItsCompletion() throws IOException {
+        String task = data.file("a.jsonl", "{'prompt':[{'role':'user','content':'Q'}],'solution':'So 7','answer':'7'}");
+
+        assertThat(data.shown(task, "sft")).contains("So 7");
+        assertThat(data.refusals()).isEmpty();
+    }
+
+    @Test
+    void filesBesideATrainFileAreNotLeftOutUnasked() throws IOException {
+        for (String name : List.of("a/train", "a/extra", "b/january", "c/january")) {
+            data.file(name + ".jsonl", "{'prompt':'%s','completion':'1'}".formatted(name));
+        }
+        data.file("b/february.csv", "prompt,completion", "Hi,1");
+        data.file("c/january.csv", "prompt,completion", "c/january,1");
+
+        assertThatThrownBy(() -> data.shown("{path: '%s/a'}".formatted(folder), "sft"))
+                .hasMessageContaining("would leave out extra.jsonl");
+        assertThatThrownBy(() -> data.shown("{path: '%s/b', format: jsonl}".formatted(folder), "sft"))
+                .hasMessageContaining("would leave out february.csv");
+        assertThat(data.shown("{path: '%s/c', format: jsonl}".formatted(folder), "sft"))
+                .contains("1 to train on");
+    }
+
+    @Test
+    void aTestFolderThatAPatternMatchesIsHeldOut() throws IOException {
+        data.file("a/train/part-0.jsonl", "{'prompt':'A','completion':'1'}");
+        data.file("a/test/part-0.jsonl", "{'prompt':'B','completion':'2'}");
+
+        assertThat(data.shown("{path: '%s/a/*'}".formatted(folder), "sft"))
+                .contains("1 to train on, 1 held out", "user:A");
+    }
+
+    @Test
+    void aLabelThatNumbersClassesIsNoRating() throws IOException {
+        String row = "{'text':'Review %d','output':'class %d','label':%<d}";
+        String two = rows("two.jsonl", i -> row.formatted(i, i % 2));
+        rows("five.jsonl", i -> row.formatted(i, i % 5));
+        String rated =
+                rows("rated.jsonl", i -> "{'prompt':'Q%d','completion':'%d','label':%d}".formatted(i, i / 5, i % 2));
+
+        assertThatThrownBy(() -> data.shown(two, "sft"))
+                .hasMessageContainingAll("a class or a rating", "class 0", "{completion: output, prompt: text}");
+        assertThat(data.shown(two, "sft", "task.columns={completion: output, prompt: text}"))
+                .contains("10 to train on");
+        assertThat(data.shown(data.asParquet("five.jsonl", "five.parquet"), "sft"))
+                .contains("10 to train on");
+        assertThat(data.shown(rated, "sft")).contains("5 labelled as bad");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "input, Q: Who won? A: Ann, Who won?",
+        "query, Q: Who won? A: Ann, Who won?",
+        "query, Ann came first., Ann came first.~~Who won?",
+        "instruction, Ann came first., Ann came first.~~Who won?"
+    })
+    void aTextNeverReplacesTheQuestion(String column, String text, String prompt) throws IOException {
+        String lines = data.file("a.jsonl", "{'%s':'Who won?','text':'%s','output':'Ann'}".formatted(column, text));
+
+        for (String task : List.of(lines, data.asParquet("a.jsonl", "a.parquet"))) {
+            assertThat(data.shown(task, "sft")).contains("user:%s<|im_end|>".formatted(prompt.replace("~", "\\n")));
+        }
+    }
+
+    private String rows(String name, IntFunction<String> row) throws IOException {
+        return data.file(name, IntStream.range(0, 10).mapToObj(row).toArray(String[]::new));
+    }
+}
