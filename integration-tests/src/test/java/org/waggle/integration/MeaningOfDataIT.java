@@ -45,12 +45,14 @@ class MeaningOfDataIT {
 
     @Test
     void aTopicThatEndsLikeASplitIsNotHeldOutUnasked() throws IOException {
-        for (String name : List.of("a/billing", "a/web-dev", "b/sums", "b/sums-dev")) {
+        for (String name : List.of("a/billing", "a/web-dev", "b/sums", "b/sums-dev", "c/billing/a", "c/web-dev/b")) {
             data.file(name + ".jsonl", "{'prompt':'%s','completion':'1'}".formatted(name));
         }
 
         assertThatThrownBy(() -> data.shown("{path: '%s/a'}".formatted(folder), "sft"))
                 .hasMessageContaining("web-dev.jsonl is named like a held-out split");
+        assertThatThrownBy(() -> data.shown("{path: '%s/c/*'}".formatted(folder), "sft"))
+                .hasMessageContaining("web-dev/b.jsonl is named like a held-out split");
         assertThat(data.shown("{path: '%1$s/a', held-out: '%1$s/a/web-dev.jsonl'}".formatted(folder), "sft"))
                 .contains("1 to train on, 1 held out");
         assertThat(data.shown("{path: '%s/b'}".formatted(folder), "sft")).contains("1 to train on, 1 held out");
@@ -80,7 +82,8 @@ class MeaningOfDataIT {
 
     @Test
     void filesBesideATrainFileAreNotLeftOutUnasked() throws IOException {
-        for (String name : List.of("a/train", "a/extra", "b/january", "c/january")) {
+        for (String name :
+                List.of("a/train", "a/extra", "b/january", "c/january", "d/strength_training/a", "d/sleep/a")) {
             data.file(name + ".jsonl", "{'prompt':'%s','completion':'1'}".formatted(name));
         }
         data.file("b/february.csv", "prompt,completion", "Hi,1");
@@ -90,16 +93,19 @@ class MeaningOfDataIT {
                 .hasMessageContaining("would leave out extra.jsonl");
         assertThatThrownBy(() -> data.shown("{path: '%s/b', format: jsonl}".formatted(folder), "sft"))
                 .hasMessageContaining("would leave out february.csv");
+        assertThatThrownBy(() -> data.shown("{path: '%s/d'}".formatted(folder), "sft"))
+                .hasMessageContaining("would leave out sleep/a.jsonl");
         assertThat(data.shown("{path: '%s/c', format: jsonl}".formatted(folder), "sft"))
                 .contains("1 to train on");
     }
 
-    @Test
-    void aTestFolderThatAPatternMatchesIsHeldOut() throws IOException {
-        data.file("a/train/part-0.jsonl", "{'prompt':'A','completion':'1'}");
-        data.file("a/test/part-0.jsonl", "{'prompt':'B','completion':'2'}");
+    @ParameterizedTest
+    @CsvSource({"train/part-0, test/part-0, /*", "trainset, testset, ''", "trainData, testData, ''"})
+    void testRowsAreHeldOut(String train, String test, String pattern) throws IOException {
+        data.file("a/%s.jsonl".formatted(train), "{'prompt':'A','completion':'1'}");
+        data.file("a/%s.jsonl".formatted(test), "{'prompt':'B','completion':'2'}");
 
-        assertThat(data.shown("{path: '%s/a/*'}".formatted(folder), "sft"))
+        assertThat(data.shown("{path: '%s/a%s'}".formatted(folder, pattern), "sft"))
                 .contains("1 to train on, 1 held out", "user:A");
     }
 
@@ -123,6 +129,7 @@ class MeaningOfDataIT {
     @ParameterizedTest
     @CsvSource({
         "input, Q: Who won? A: Ann, Who won?",
+        "query, Ann asks: Who won?, Ann asks: Who won?",
         "query, Q: Who won? A: Ann, Who won?",
         "query, Ann came first., Ann came first.~~Who won?",
         "instruction, Ann came first., Ann came first.~~Who won?"

@@ -204,6 +204,18 @@ class TableDefaultsIT {
                 .contains("20 rows: 14 to train on, 0 held out, 6 dropped as held out elsewhere");
     }
 
+    @Test
+    void aPhaseThatOnlySamplesKeepsTheHeldOutQuestions() throws IOException {
+        String own =
+                "{type: sample, steps: 1, problems: 2, sampler: {settings: {max-tokens: 1}}, task: {path: %s/rows.jsonl, held-out: 0}}"
+                        .formatted(folder);
+
+        Waggle.Outcome outcome =
+                train(20, String::valueOf, "rewards: random\nphases: [%s]".formatted(own), "--set", "task.held-out=6");
+
+        assertThat(outcome.out()).as(outcome.err()).contains("20 rows: 20 to train on");
+    }
+
     private int limit() {
         TableModel trained = TableModel.open(SharedSpark.session(), run().root().toString());
         return Objects.requireNonNull(trained.model().limits()).maxTokens();

@@ -65,7 +65,7 @@ record AnswerChoices(List<String> texts, List<String> labels) {
                     "column '%s' is %s (must be a list of choices, in CSV as JSON)",
                     row.column(RowTask.CHOICES), RowValues.kind(value));
         }
-        if (isFirstCorrect(row)) {
+        if (isSorted(row)) {
             return shuffled(row, Json.elements(value));
         }
         return of(
@@ -95,9 +95,8 @@ record AnswerChoices(List<String> texts, List<String> labels) {
     }
 
     /** TruthfulQA lists the correct choice first. */
-    private static boolean isFirstCorrect(RoleValues row) throws BadRow {
-        return row.column(RowTask.CHOICES).equals("mc1_targets.choices")
-                && row.value(RowTask.ANSWER).path(0).asInt() == 1;
+    private static boolean isSorted(RoleValues row) {
+        return row.column(RowTask.CHOICES).equals("mc1_targets.choices");
     }
 
     private static AnswerChoices of(Stream<JsonNode> texts, Stream<String> labels) {
@@ -132,7 +131,7 @@ record AnswerChoices(List<String> texts, List<String> labels) {
         if (key.isEmpty() || (key.equals("-1") && !texts.contains(key))) {
             return "";
         }
-        int index = isAnswerAChoice(row) ? texts.indexOf(key) : index(row, key);
+        int index = isAnswerAChoice(row) ? texts.indexOf(key) : asShown(row, index(row, key));
         if (index < 0 || index >= texts.size()) {
             throw new BadRow(
                     "column '%s' is '%s' (must be the letter, the text or the index from 0 of one of the %d choices)",
@@ -141,12 +140,13 @@ record AnswerChoices(List<String> texts, List<String> labels) {
         return letter(index);
     }
 
+    private int asShown(RoleValues row, int stored) throws BadRow {
+        JsonNode choice = CellJson.parsed(row.value(RowTask.CHOICES)).path(stored);
+        return isSorted(row) ? texts.indexOf(RowValues.shown(choice).strip()) : stored;
+    }
+
     private int index(RoleValues row, String key) throws BadRow {
         JsonNode value = row.value(RowTask.ANSWER);
-        if (isFirstCorrect(row)) {
-            return texts.indexOf(
-                    RowValues.shown(row.value(RowTask.CHOICES).path(0)).strip());
-        }
         if (value.isArray()) {
             List<Integer> marks =
                     Json.elements(value).map(mark -> mark.asInt(-1)).toList();

@@ -78,9 +78,11 @@ final class CommonColumns {
 
     /** Returns the question of rows with a reply, if their {@code text} is its passage or was made from it. */
     private static Optional<String> besideText(Roles roles) {
+        if (roles.schema().hasDerivedTexts()) {
+            return roles.free("query", "input");
+        }
         return roles.free("query")
-                .or(() -> roles.free("input").filter(any -> roles.schema().hasDerivedTexts()))
-                .filter(any -> roles.hasReply());
+                .filter(any -> roles.hasReply() && roles.schema().hasPassages());
     }
 
     private static boolean isConversation(JsonNode sample) {

@@ -33,7 +33,7 @@ public record SplitName(String name) {
         private final Pattern keywords;
 
         Kind(String keywords) {
-            this.keywords = Pattern.compile(keywords, Pattern.CASE_INSENSITIVE);
+            this.keywords = Pattern.compile("(?:" + keywords + ")(?:data)?(?:set)?", Pattern.CASE_INSENSITIVE);
         }
 
         /** Returns the name that Hugging Face datasets gives such a split. */

@@ -36,6 +36,9 @@ public final class Schema implements Serializable {
     /** The columns that a column {@code text} may be the passage of, or may have been made from. The first counts. */
     public static final List<String> QUESTIONS = List.of("question", "instruction", "query", "input");
 
+    /** The columns whose reply a column {@code text} may give away. The first counts. */
+    public static final List<String> REPLIES = List.of("completion", "response", "output", "answer", "target");
+
     private static final long serialVersionUID = 1;
     private static final Pattern NUMBER =
             Pattern.compile("-?(0|[1-9][0-9]{0,19})(\\.[0-9]{1,30})?([eE][-+]?[0-9]{1,3})?");
@@ -53,6 +56,9 @@ public final class Schema implements Serializable {
 
     /** The rows whose {@code text} lacks their question, minus those whose {@code text} contains it. */
     private long passages;
+
+    /** The rows whose {@code text} has their question and then their reply, minus the others. */
+    private long derived;
 
     private record Range(int min, int max) implements Serializable {
         Range and(Range other) {
@@ -72,13 +78,22 @@ public final class Schema implements Serializable {
     public Schema add(JsonNode row) {
         row.properties().forEach(column -> measure(column.getKey(), column.getValue()));
         String text = text(row, "text");
-        QUESTIONS.stream()
-                .filter(any -> !text.isEmpty())
-                .map(name -> text(row, name))
-                .filter(question -> !question.isEmpty())
-                .findFirst()
-                .ifPresent(question -> passages += text.contains(question) ? -1 : 1);
+        String question = text.isEmpty() ? "" : first(row, QUESTIONS);
+        if (!question.isEmpty()) {
+            String reply = first(row, REPLIES);
+            int at = text.indexOf(question);
+            passages += at < 0 ? 1 : -1;
+            derived += at >= 0 && !reply.isEmpty() && text.indexOf(reply, at + question.length()) >= 0 ? 1 : -1;
+        }
         return addTypes(row);
+    }
+
+    private static String first(JsonNode row, List<String> names) {
+        return names.stream()
+                .map(name -> text(row, name))
+                .filter(text -> !text.isEmpty())
+                .findFirst()
+                .orElse("");
     }
 
     private static String text(JsonNode row, String name) {
@@ -95,9 +110,9 @@ public final class Schema implements Serializable {
         return passages > 0;
     }
 
-    /** Returns whether the column {@code text} contains the question, and so probably gives the answer away too. */
+    /** Returns whether the column {@code text} was made from the question and the reply. */
     public boolean hasDerivedTexts() {
-        return passages < 0;
+        return derived > 0;
     }
 
     /** Merges a row of placeholders, which show the columns' types but not their ranges, and returns this schema. */
@@ -135,6 +150,7 @@ public final class Schema implements Serializable {
     public void addAll(Schema other) {
         merge(samples, other.samples, Integer.MAX_VALUE);
         passages += other.passages;
+        derived += other.derived;
         other.longestLists.forEach((column, length) -> longestLists.merge(column, length, Math::max));
         other.indices.forEach((column, range) -> indices.merge(column, range, Range::and));
     }

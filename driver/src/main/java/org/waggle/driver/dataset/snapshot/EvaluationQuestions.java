@@ -14,6 +14,7 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
 import org.waggle.common.spi.Task;
 import org.waggle.common.warning.Warning;
+import org.waggle.driver.dataset.format.Fingerprint;
 import org.waggle.driver.dataset.format.RowMessages;
 import org.waggle.driver.dataset.source.FileSchemaInference;
 import org.waggle.driver.dataset.validation.RequiredColumns;
@@ -50,6 +51,7 @@ record EvaluationQuestions(Snapshot snapshot) {
      */
     Dataset<Row> removedFrom(Dataset<Row> rows) {
         if (!(snapshot.required().measured() instanceof SnapshotTask measured)
+                || snapshot.required().consumers().onlyMeasure()
                 || measured.size(Split.HELD_OUT) == 0
                 || !(snapshot.settings().preprocessing() instanceof Preprocessing.Standard)) {
             return rows;
@@ -64,11 +66,17 @@ record EvaluationQuestions(Snapshot snapshot) {
         MapFunction<Row, Row> unlessHeldOut = row -> {
             RowStatus status = ValidatedRows.status(row);
             boolean isTrained = status.isKept() && status != RowStatus.HELD_OUT;
-            return isTrained && Arrays.binarySearch(heldOut.value(), hash(row)) >= 0
+            return isTrained && isItsQuestion(row) && Arrays.binarySearch(heldOut.value(), hash(row)) >= 0
                     ? ValidatedRows.counted(RowStatus.IN_HELD_OUT)
                     : row;
         };
         return rows.map(unlessHeldOut, Encoders.row(ValidatedRows.SCHEMA));
+    }
+
+    /** The rows of an environment, and images to generate, are told apart by more than their prompt. */
+    private static boolean isItsQuestion(Row row) {
+        return new Fingerprint(row.getAs(ValidatedRows.QUESTION)).share()
+                == ValidatedRows.question(ValidatedRows.problem(row)).share();
     }
 
     /** One dataset may hold a question as text, and the other as a user's message. */

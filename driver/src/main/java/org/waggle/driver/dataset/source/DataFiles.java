@@ -291,7 +291,8 @@ public record DataFiles(Storage storage, DataFormat format) {
         }
     }
 
-    private static String name(Path folder, FileStatus file) {
+    /** Returns the path of a file below a folder. */
+    static String name(Path folder, FileStatus file) {
         return file.getPath().toUri().getPath().split("/", folder.depth() + 2)[folder.depth() + 1];
     }
 

@@ -94,11 +94,13 @@ public final class TableSchemaInference {
         if (!json.isEmpty()) {
             rows.accept(table -> sample(table, List.copyOf(json.values()), schema::addTypes));
         }
-        List<String> texts = Stream.of(schema.find(Schema.QUESTIONS.toArray(String[]::new)), schema.find("text"))
+        List<String> texts = Stream.of(List.of("text"), Schema.QUESTIONS, Schema.REPLIES)
+                .map(names -> schema.find(names.toArray(String[]::new))
+                        .filter(name -> schema.sample(name).equals(Schema.ANY_TEXT)))
+                .takeWhile(Optional::isPresent)
                 .flatMap(Optional::stream)
-                .filter(name -> schema.sample(name).equals(Schema.ANY_TEXT))
                 .toList();
-        if (texts.size() == 2) {
+        if (texts.size() >= 2) {
             rows.accept(table -> sample(
                     table.limit(SAMPLED_TEXTS),
                     texts.stream().map(name -> table.schema().apply(name)).toList(),

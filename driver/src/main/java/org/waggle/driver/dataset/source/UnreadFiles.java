@@ -7,6 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.hadoop.fs.Path;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.message.Term;
 import org.waggle.common.storage.Storage;
@@ -20,6 +21,7 @@ import org.waggle.driver.dataset.layout.SplitName;
 import org.waggle.driver.dataset.schema.Quote;
 import org.waggle.executor.prompt.task.DataFormat;
 import org.waggle.executor.prompt.task.Dataset;
+import org.waggle.executor.prompt.task.RowTask;
 
 /** Reports the files of a text dataset that are passed over though they look like training data. */
 public record UnreadFiles(Storage storage, Dataset settings) {
@@ -35,7 +37,14 @@ public record UnreadFiles(Storage storage, Dataset settings) {
     private static final Pattern STAGE = Pattern.compile("train_(sft|prefs|gen)");
 
     /** Keywords of held-out splits that also end the names of topics, as in web-dev and unit-testing. */
-    private static final Pattern TOPIC = Pattern.compile("(?i)(?:.*/)?([^/]*\\p{L})[-_ ](?:dev|testing)\\.[^/]*");
+    private static final Pattern TOPIC = Pattern.compile("(?i)(?:.*/)?([^/]*\\p{L})[-_ ](?:dev|testing)[./].*");
+
+    /** A file or folder that is named only for the train split, or a shard of that split. */
+    private static final Pattern TRAIN_SPLIT =
+            Pattern.compile("(?is)(.*[/=])?train(ing)?([-_ ]?[0-9]|[./]|_\\w+-[0-9]{5}-of-).*");
+
+    private static final List<String> PROMPT_ROLES =
+            List.of(RowTask.PROMPT, RowTask.MESSAGES, RowTask.TEXT, RowTask.CHOSEN);
 
     /**
      * Returns the warnings, given where the rows come from: the training rows first.
@@ -69,8 +78,10 @@ public record UnreadFiles(Storage storage, Dataset settings) {
     /** Whether a file is like train.csv beside test.csv. Other files are then taken for the source of those. */
     private static boolean isSurelySplit(DataFile trained, List<DataFile> files) {
         List<String> subject = subject(trained);
+        boolean isPlain = TRAIN_SPLIT.matcher(trained.name()).matches();
         return files.stream()
-                .anyMatch(file -> file.use() == Use.HELD_OUT && subject(file).equals(subject));
+                .anyMatch(file ->
+                        file.use() == Use.HELD_OUT && (isPlain || subject(file).equals(subject)));
     }
 
     private static List<String> subject(DataFile file) {
@@ -79,11 +90,13 @@ public record UnreadFiles(Storage storage, Dataset settings) {
 
     private void refuseUnsplit(List<DataFile> files, List<DataFile> rest, List<DataFile> trained) {
         Set<String> stems = trained.stream().map(UnreadFiles::stem).collect(Collectors.toSet());
+        // A file in another format is probably a copy if it has the same stem, or if the files name their split.
+        boolean areNamed = trained.stream().anyMatch(file -> !file.group().isEmpty());
         List<String> names = rest.stream()
-                .filter(file -> (file.use() == Use.OTHER_SPLIT && file.note().isEmpty()) || isInOtherFormat(file))
-                .filter(file -> file.status().getLen() > 0 && !stems.contains(stem(file)))
-                .filter(file -> columnsIn(file)
-                        .equals(Optional.of(Set.copyOf(settings.columns().values()))))
+                .filter(file -> isInOtherFormat(file)
+                        ? !areNamed && !stems.contains(stem(file))
+                        : file.use() == Use.OTHER_SPLIT && file.note().isEmpty())
+                .filter(file -> file.status().getLen() > 0 && hasPrompts(file))
                 .map(DataFile::name)
                 .toList();
         if (!names.isEmpty() && !trained.isEmpty() && trained.stream().noneMatch(file -> isSurelySplit(file, files))) {
@@ -105,7 +118,12 @@ public record UnreadFiles(Storage storage, Dataset settings) {
                 && !SplitName.of(file.name()).isHeldOut();
     }
 
-    /** Copies of a file in other formats have the same stem. */
+    private boolean hasPrompts(DataFile file) {
+        Set<String> columns = columnsIn(file).orElse(Set.of());
+        return PROMPT_ROLES.stream()
+                .anyMatch(role -> columns.contains(settings.columns().getOrDefault(role, "")));
+    }
+
     private static String stem(DataFile file) {
         return file.status().getPath().getName().split("\\.", 2)[0];
     }
@@ -115,16 +133,20 @@ public record UnreadFiles(Storage storage, Dataset settings) {
                 || trained.stream().anyMatch(file -> !file.group().isEmpty())) {
             return;
         }
+        Path root = new DataFiles(storage, settings.format()).root(settings.path());
         for (DataFile file : files) {
-            Matcher topic = TOPIC.matcher(file.name());
+            String name = DataFiles.name(root, file.status());
+            Matcher topic = TOPIC.matcher(name);
             if (topic.matches()
                     && !file.group().isEmpty()
-                    && trained.stream().noneMatch(other -> other.name().contains(topic.group(1)))) {
+                    && trained.stream()
+                            .noneMatch(other ->
+                                    DataFiles.name(root, other.status()).contains(topic.group(1)))) {
                 throw RunException.input(
                         "Cannot infer which files of data %s to train on: %s is named like a held-out split, but no file"
                                 + " like its train split (to train on it, rename it; to hold it out, %s)",
                         settings.path(),
-                        file.name(),
+                        name,
                         Term.SET_ADVICE.of(
                                 "task.held-out=" + Storage.shown(file.status().getPath())));
             }

@@ -207,6 +207,11 @@ public record Consumers(
         return reward.neededColumns(Set.of()).equals(Set.of(RowTask.ANSWER));
     }
 
+    /** Returns whether phases read the rows, but none to update a model. */
+    public boolean onlyMeasure() {
+        return !phases.isEmpty() && phases.stream().noneMatch(PhaseRecipe::trains);
+    }
+
     /** Whether a phase trains the model to reproduce the rows' completions. */
     boolean imitate() {
         return phases.stream().anyMatch(phase -> phase.signals().contains(TrainingSignal.DEMONSTRATIONS));

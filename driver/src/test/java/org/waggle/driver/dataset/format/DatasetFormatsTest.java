@@ -169,7 +169,7 @@ class DatasetFormatsTest {
                 "{'sentence':'q','option1':'oak','option2':'tin','option3':'ash','answer':'2'}",
                 "{'goal':'q','sol1':'oak','sol2':'tin','sol3':'ash','label':1}",
                 "{'question':'q','opa':'oak','opb':'tin','opc':'ash','cop':1}",
-                "{'question':'q','mc1_targets':{'choices':['oak','tin','ash'],'labels':[0,1,0]}}"
+                "{'question':'q','choices':['oak','tin','ash'],'answer':[0,1,0]}"
             })
     void everyLayoutOfMultipleChoiceGivesTheSameProblem(String text) throws Exception {
         Problem problem = problem(row(text));
@@ -183,9 +183,10 @@ class DatasetFormatsTest {
     @ValueSource(
             strings = {
                 "{'question':'q%d','correct_answer':'tin','distractor1':'oak','distractor2':'ash'}",
-                "{'question':'q%d','mc1_targets':{'choices':['tin','oak','ash'],'labels':[1,0,0]}}"
+                "{'question':'q%d','mc1_targets':{'choices':['tin','oak','ash'],'labels':[1,0,0]}}",
+                "{'question':'q%d','mc1_targets':{'choices':['oak','tin','ash'],'labels':[0,1,0]}}"
             })
-    void aCorrectAnswerThatIsStoredFirstGetsEveryLetter(String text) throws Exception {
+    void aCorrectAnswerThatIsAlwaysStoredInOnePlaceGetsEveryLetter(String text) throws Exception {
         Set<String> letters = new TreeSet<>();
         for (int i = 0; i < 20; i++) {
             Problem problem = problem(row(text.formatted(i)));
