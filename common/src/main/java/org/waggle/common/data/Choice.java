@@ -57,11 +57,11 @@ public enum Choice {
     REFERENCE("none if the loss needs no reference model, base for an untrained adapter, else initial"),
     /** Importance sampling correction. */
     CORRECTION("truncated at 2 with rollouts from vLLM and one update per step, else none"),
+    /** Length of a phase. */
+    STEPS("200, but on a table at least one pass, and at most 10 except in RL"),
     /** Peak learning rate. */
     LEARNING_RATE("for 'auto RATE at WIDTH', RATE × (WIDTH / a decoder's hidden size)^1.5, times 10 with LoRA, at most"
-            + " 1e-3; RL has 1.5e-6 at 4096, or 1e-3 from random weights"),
-    /** Length of a phase. */
-    STEPS("200, but on a table at least one pass and at most 10, or 20 in RL"),
+            + " 1e-3; RL has 1.5e-6 at 4096, 8e-7 if its length follows a table, or 1e-3 from random weights"),
     /** Evaluators for the held-out set. */
     EVALUATORS("greedy for each reward, if there is a held-out set"),
     /** Metric that selects the best checkpoint. */

@@ -13,8 +13,8 @@ public record TableLength(int mostPasses, int leastSteps, long mostSteps) {
 
     private static final TableLength SUPERVISED = new TableLength(10, 10, Long.MAX_VALUE);
 
-    /** Each pass draws new completions, so more of them pay, and a step costs far more. */
-    private static final TableLength REINFORCED = new TableLength(20, 50, 2_000);
+    /** Each pass draws new completions, so a small table pays for any number of them, and a step costs far more. */
+    private static final TableLength REINFORCED = new TableLength(1, USUAL_STEPS, 2_000);
 
     /** Returns whether a phase's length is still to be derived by this rule. */
     public static boolean isOpen(PhaseRecipe phase) {

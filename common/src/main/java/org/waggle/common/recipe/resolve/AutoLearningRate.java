@@ -22,6 +22,9 @@ record AutoLearningRate(Optional<String> argument, Optional<Checkpoint> model, b
     static final Pattern FORM =
             Pattern.compile("^auto (\\d{1,9}(\\.\\d{1,18})?([eE]-?\\d{1,2})?( at [1-9]\\d{0,5})?)$");
 
+    /** For the 200 or more steps that a table gets. At the higher rate, a small table's completions collapse early. */
+    static final String OF_LONG_REINFORCEMENT = "8e-7 at 4096";
+
     private static final String AT = " at ";
     private static final String OF_REINFORCEMENT = "1.5e-6 at 4096";
     private static final double EXPONENT = 1.5;

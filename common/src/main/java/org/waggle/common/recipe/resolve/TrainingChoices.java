@@ -11,7 +11,9 @@ import org.waggle.common.recipe.Components;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.TableLength;
 import org.waggle.common.recipe.resolve.DefaultKeys.Undecided;
+import org.waggle.common.recipe.resolve.ResolutionContext.Checkpoint;
 import org.waggle.common.recipe.yaml.YamlNode;
+import org.waggle.common.recipe.yaml.YamlPath;
 import org.waggle.common.spi.AdvantageEstimator;
 import org.waggle.common.spi.Composer;
 import org.waggle.common.spi.DivergenceObjective;
@@ -48,9 +50,18 @@ record TrainingChoices(AutoValues recipe, Undecided key) {
     }
 
     String learningRate() {
-        AutoLearningRate rate = new AutoLearningRate(
-                argument(), recipe.at(model() + ".path").map(recipe.context()::checkpoint), recipe.isAdapted(model()));
-        return scientific(rate.value());
+        Optional<Checkpoint> model = recipe.at(model() + ".path").map(recipe.context()::checkpoint);
+        Optional<String> ofLength = model.filter(checkpoint -> checkpoint.isDecoder() && hasOpenLength())
+                .map(any -> AutoLearningRate.OF_LONG_REINFORCEMENT);
+        return scientific(
+                new AutoLearningRate(argument().or(() -> ofLength), model, recipe.isAdapted(model())).value());
+    }
+
+    private boolean hasOpenLength() {
+        return recipe.node(phase())
+                .filter(phase -> YamlPath.text(phase, "steps").equals(String.valueOf(PhaseRecipe.BY_PASSES)))
+                .filter(phase -> !ImpliedDefaults.isPositive(phase, "passes"))
+                .isPresent();
     }
 
     /**

@@ -85,7 +85,7 @@ class DatasetFormatsTest {
         {'prompt':'q','completion':'a','label':'poetry'} | prompt-completion | q | {completion=a}
         {'prompt':'q','completions':['a','b'],'labels':[true,false]} | stepwise supervision | q | {completion=a~b, completion-steps=["a","b"], label=[true,false]}
         {'input':{'messages':[S(s),U(q)]},'preferred_output':[A(a)],'non_preferred_output':[A(b)]} | OpenAI preference, conversational | [S(s),U(q)] | {chosen=a, rejected=b}
-        {'instruction':'q','input':'i','output':'a','text':'all'} | Alpaca | q~~i | {completion=a}
+        {'instruction':'q','input':'i','output':'a','text':'q i a'} | Alpaca | q~~i | {completion=a}
         {'instruction':'q','input':'i','output':'a','prompt':'q i a'} | Alpaca | q~~i | {completion=a}
         {'instruction':'c','question':'q'} | prompt-only | c~~q | {}
         {'instruction':'r','input':'','output':'b','history':[['q','a']]} | Alpaca | [U(q),A(a),U(r)] | {completion=b}

@@ -13,12 +13,16 @@ class TableLengthTest {
     private static final String TABLE = "{path: a.jsonl, format: jsonl, columns: {prompt: p, answer: a}}";
 
     private static PhaseRecipe phase(String task, String phase) {
+        return phase("{type: random-llama, alphabet: '0123456789+='}", task, phase);
+    }
+
+    private static PhaseRecipe phase(String model, String task, String phase) {
         String yaml = """
-                models: {policy: {type: random-llama, alphabet: "0123456789+="}}
+                models: {policy: %s}
                 task: %s
                 rewards: exact-match
                 phases: [%s]
-                """.formatted(task, phase);
+                """.formatted(model, task, phase);
         return new RecipeReader(ShippedRecipe.REGISTRY, new ShippedRecipe("my.yaml"))
                 .read("my.yaml", yaml, List.of())
                 .lastPhase();
@@ -31,8 +35,8 @@ class TableLengthTest {
         "sft, 2000, 200",
         "sft, 47554, 1487",
         "sft, 3200000, 100000",
-        "grpo, 3, 50",
-        "grpo, 96, 60",
+        "grpo, 3, 200",
+        "grpo, 96, 200",
         "grpo, 2000, 200",
         "grpo, 47554, 1487",
         "grpo, 3200000, 2000",
@@ -44,6 +48,18 @@ class TableLengthTest {
         PhaseRecipe phase = phase(TABLE, given);
 
         assertThat(Lengths.NONE.withRows(phase, rows).steps(phase)).isEqualTo(steps);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "grpo, 1.5e-5",
+        "'{type: grpo, steps: 20}', 2.8e-5",
+        "'{type: grpo, passes: 1}', 2.8e-5",
+        "'{type: grpo, optimizer: {learning-rate: 1e-6}}', 1e-6",
+        "sft, 3.8e-4"
+    })
+    void rlOfTheTablesLengthHasALowerRate(String given, double rate) {
+        assertThat(phase("smollm2", TABLE, given).optimizer().learningRate()).isEqualTo(rate);
     }
 
     @ParameterizedTest
