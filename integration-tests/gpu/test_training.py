@@ -56,7 +56,7 @@ PHASE_TYPES = {
 SAMPLERS = {
     "plain": lambda: rl(sampler=FILTERS, phase=KL | {"mini-batches": 2}),
     "best-of-n": lambda: rl("raft", sampler={"type": "best-of-n", "n": 2}),
-    "majority-vote": lambda: rl(sampler={"type": "majority-vote", "n": 2}),
+    "majority-vote": lambda: rl("raft", sampler={"type": "majority-vote", "n": 2}),
     "fk-steering": lambda: rl("raft", sampler={"type": "fk-steering", "every": 2}),
     "vas": lambda: rl("raft", sampler={"type": "vas", "candidates": 3, "beta": 1}),
     "early-rejection": lambda: rl("raft", sampler={"type": "early-rejection", "after": 2, "expansions": 2}),
