@@ -124,8 +124,10 @@ public record UnreadFiles(Storage storage, Dataset settings) {
                 .anyMatch(role -> columns.contains(settings.columns().getOrDefault(role, "")));
     }
 
+    /** Returns "sums" for sums.csv, and for the parts that Spark writes into the folder sums.parquet. */
     private static String stem(DataFile file) {
-        return file.status().getPath().getName().split("\\.", 2)[0];
+        String path = file.name().split("\\.", 2)[0];
+        return path.substring(path.lastIndexOf('/') + 1);
     }
 
     private void refuseTopics(List<DataFile> files, List<DataFile> trained) {
