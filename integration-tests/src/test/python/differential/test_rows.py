@@ -83,6 +83,12 @@ def _expected(row: Row, tokenizer: PreTrainedTokenizerFast) -> list[object]:
         return [_view(sequences, tokenizer, row)[0], *_assistant_turns(row, tokenizer)]
 
 
+@intended("whitespace-after-eos")
+def _expected_of_rendered(row: Row, tokenizer: PreTrainedTokenizerFast) -> list[object]:
+    texts = {key: row[key].rstrip() for key in ("text", "completion", "chosen", "rejected") if key in row}
+    return _expected(row | {key: text for key, text in texts.items() if text.endswith(tokenizer.eos_token)}, tokenizer)
+
+
 def _assistant_turns(row: Row, tokenizer: PreTrainedTokenizerFast) -> list[str]:
     if tokenizer is tokenizer_of("mistral_v2"):
         # TRL has no training template that masks this one's user turns, so each turn is taken as a completion.
@@ -165,7 +171,7 @@ def test_conversations_and_their_rendered_text_have_trls_tokens(
             with suppress(TemplateError):
                 _compare_exactly(waggle, rows[-1], name)
                 if kind != "tools":
-                    _compare(waggle, apply_chat_template(rows[0], tokenizer_of(name)), name)
+                    _compare(waggle, apply_chat_template(rows[0], tokenizer_of(name)), name, _expected_of_rendered)
         waggle = _reader(spark, name, continue_final_message="true")
         for row in prefills:
             _compare(waggle, row, name, _continued)
