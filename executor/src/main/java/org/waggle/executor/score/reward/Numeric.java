@@ -28,8 +28,8 @@ import org.waggle.executor.score.reward.answer.FinalAnswer;
  * continuous reward.
  *
  * <p>The score is 0 if no decimal number in the range of a double can be extracted, or if the last number is a
- * fraction. Commas or spaces may separate thousands. A minus after a letter, digit or closing parenthesis is not a
- * sign, as in {@code 10-12 days}.
+ * fraction, is denied or is one of two alternatives. Commas or spaces may separate thousands. A minus after a letter,
+ * digit or closing parenthesis is not a sign, as in {@code 10-12 days}.
  */
 @Doc("Compares the completion with the ground truth as decimal numbers. A completion without a number scores" + " 0.")
 public record Numeric(
@@ -62,6 +62,13 @@ public record Numeric(
 
     /** A minus sign before a currency symbol. */
     private static final Pattern BEFORE_CURRENCY = Pattern.compile("(?<![\\p{L}\\p{N})%])-([$€£¥₹])(?=[0-9.])");
+
+    /** What precedes a number that is denied, or offered beside another. In {@code 1/2 or 0.5}, it is only restated. */
+    private static final Pattern NOT_MEANT =
+            Pattern.compile("(?i)(?:\\bnot|(?<![/0-9.])[0-9][0-9.]*,? or) [$€£¥₹]?\\z");
+
+    /** The number of characters in which {@link #NOT_MEANT} is sought. */
+    private static final int BEFORE = 40;
 
     public Numeric {
         Check.that(tolerance >= 0 && Double.isFinite(tolerance), "tolerance", tolerance, "must be >= 0 and finite");
@@ -113,6 +120,9 @@ public record Numeric(
                 .results()
                 .reduce((earlier, later) -> later)
                 .filter(number -> !isDivisor(signed, number.start()))
+                .filter(number -> !NOT_MEANT
+                        .matcher(signed.substring(Math.max(0, number.start() - BEFORE), number.start()))
+                        .find())
                 .map(MatchResult::group)
                 .orElse("");
     }

@@ -43,8 +43,8 @@ public final class Characters {
      * As {@link #inAscii(String)}, and also without letter case, surrounding whitespace and a final punctuation mark.
      */
     public static String folded(String text) {
-        return FINAL_MARK
-                .matcher(inAscii(text).strip().toLowerCase(Locale.ROOT))
-                .replaceFirst("");
+        // Upper case makes ß equal ss. The Turkish İ keeps its dot as a mark in lower case.
+        String lower = inAscii(text).strip().toUpperCase(Locale.ROOT).toLowerCase(Locale.ROOT);
+        return FINAL_MARK.matcher(lower.replace("i\u0307", "i")).replaceFirst("");
     }
 }

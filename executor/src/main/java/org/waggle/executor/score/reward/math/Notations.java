@@ -77,8 +77,15 @@ final class Notations {
      */
     static boolean isDecimal(Items items, MathExpression value) {
         return items.items().size() == 2
-                && items.items().get(0) instanceof Literal whole
-                && items.items().get(1) instanceof Literal decimals
+                && isDecimal(items.items().get(0), items.items().get(1), value);
+    }
+
+    private static boolean isDecimal(MathExpression before, MathExpression after, MathExpression value) {
+        if (before instanceof Call first && isNegation(first) && value instanceof Call other && isNegation(other)) {
+            return isDecimal(first.arguments().get(0), after, other.arguments().get(0));
+        }
+        return before instanceof Literal whole
+                && after instanceof Literal decimals
                 && value instanceof Literal number
                 && !whole.isDecimal()
                 && !decimals.isDecimal()
@@ -86,5 +93,9 @@ final class Notations {
                                 .compareTo(new BigDecimal(whole.value().toPlainString() + "."
                                         + decimals.value().toPlainString()))
                         == 0;
+    }
+
+    private static boolean isNegation(Call call) {
+        return call.function().equals("-") && call.arguments().size() == 1;
     }
 }

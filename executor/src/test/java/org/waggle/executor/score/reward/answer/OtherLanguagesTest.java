@@ -75,6 +75,7 @@ class OtherLanguagesTest {
             70000 ~ 70 ~ Ganó 70 mil dólares.
             1500000 ~ 1.5 ~ Es sind 1,5 Millionen.
             3.5 ~ 5 ~ Es sind 3,5 Liter.
+            -3.5 ~ 3.5 ~ Das Ergebnis ist -3,5.
             ４２ ~ ４ ~ It is 42.
             1.200 ~ 1.201 ~ It is 1200.
             1125 ~ 1.125 ~ It is 1125.
@@ -109,10 +110,21 @@ class OtherLanguagesTest {
     }
 
     @Test
+    void numericCreditsNoNumberThatIsDeniedOrOneOfTwo() {
+        for (String text : List.of("11 oder 12", "11 or 12", "Die Antwort ist nicht 12.", "The answer is not 12.")) {
+            assertThat(score(NUMERIC, "12", text)).as(text).isZero();
+        }
+        assertThat(score(NUMERIC, "12", "It is not 11, but 12.")).isEqualTo(1);
+        assertThat(score(NUMERIC, "0.5", "It is 1/2 or 0.5.")).isEqualTo(1);
+    }
+
+    @Test
     void exactMatchReadsDigitsAndFinalMarksOfEveryScript() {
         assertThat(score(EXACT, "是", "是。")).isEqualTo(1);
         assertThat(score(EXACT, "42", "４２")).isEqualTo(1);
         assertThat(score(EXACT, "Café", "CAFE\u0301 !")).isEqualTo(1);
+        assertThat(score(EXACT, "Straße", "STRASSE")).isEqualTo(1);
+        assertThat(score(EXACT, "istanbul", "İstanbul")).isEqualTo(1);
         assertThat(score(EXACT, "是", "不是。")).isZero();
         assertThat(score(EXACT, "x2", "x²")).isZero();
     }
