@@ -59,7 +59,7 @@ public final class LabelClasses implements Serializable {
             throw RunException.input(
                     "Cannot infer whether column '%s' of %s is a class or a rating: as a rating, it would make SFT skip every"
                             + " row whose completion is %s (to train on all rows, %s; to skip those, add the role label to it)",
-                    settings.columns().get(RowTask.LABEL),
+                    settings.columns().getOrDefault(RowTask.LABEL, ""),
                     Table.described(settings.path()),
                     Quote.of(skipped.first()),
                     Term.SET_ADVICE.of(others));
