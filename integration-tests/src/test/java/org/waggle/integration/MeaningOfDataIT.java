@@ -99,6 +99,20 @@ class MeaningOfDataIT {
                 .contains("1 to train on");
     }
 
+    @Test
+    void aTrainFileInAnotherFormatIsACopyOnlyOfItsNamesakeOrOfPublishedShards() throws IOException {
+        for (String name : List.of("a/train_2025", "a/test", "b/train_2024", "c/train-00000-of-00001")) {
+            data.file(name + ".jsonl", "{'prompt':'%s','completion':'1'}".formatted(name));
+            data.file(name.charAt(0) + "/train_2024.csv", "prompt,completion", "Hi,1");
+        }
+        String task = "{path: '%s/%%s', format: jsonl}".formatted(folder);
+
+        assertThatThrownBy(() -> data.shown(task.formatted("a"), "sft"))
+                .hasMessageContaining("would leave out train_2024.csv");
+        assertThat(data.shown(task.formatted("b"), "sft")).contains("1 to train on");
+        assertThat(data.shown(task.formatted("c"), "sft")).contains("1 to train on");
+    }
+
     @ParameterizedTest
     @CsvSource({"train/part-0, test/part-0, /*", "trainset, testset, ''", "trainData, testData, ''"})
     void testRowsAreHeldOut(String train, String test, String pattern) throws IOException {

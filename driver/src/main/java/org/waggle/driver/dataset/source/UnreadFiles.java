@@ -3,13 +3,10 @@ package org.waggle.driver.dataset.source;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.hadoop.fs.Path;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.message.Term;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
 import org.waggle.common.warning.WarningKind;
@@ -36,13 +33,6 @@ public record UnreadFiles(Storage storage, Dataset settings) {
     /** Splits for another stage of training, as UltraChat and UltraFeedback have them. */
     private static final Pattern STAGE = Pattern.compile("train_(sft|prefs|gen)");
 
-    /** Keywords of held-out splits that also end the names of topics, as in web-dev and unit-testing. */
-    private static final Pattern TOPIC = Pattern.compile("(?i)(?:.*/)?([^/]*\\p{L})[-_ ](?:dev|testing)[./].*");
-
-    /** A file or folder that is named only for the train split, or a shard of that split. */
-    private static final Pattern TRAIN_SPLIT =
-            Pattern.compile("(?is)(.*[/=])?train(ing)?([-_ ]?[0-9]|[./]|_\\w+-[0-9]{5}-of-).*");
-
     private static final List<String> PROMPT_ROLES =
             List.of(RowTask.PROMPT, RowTask.MESSAGES, RowTask.TEXT, RowTask.CHOSEN);
 
@@ -66,8 +56,9 @@ public record UnreadFiles(Storage storage, Dataset settings) {
                 .toList();
         List<DataFile> trained =
                 rest.stream().filter(file -> file.use() == Use.TRAIN).toList();
-        refuseUnsplit(files, rest, trained);
-        refuseTopics(files, trained);
+        AmbiguousFiles ambiguous = new AmbiguousFiles(storage, settings, files, trained);
+        ambiguous.refuseUnsplit(rest, this::hasPrompts);
+        ambiguous.refuseTopics();
         return trained.isEmpty()
                 ? List.of()
                 : Stream.of(configurations(rest, trained.get(0)), skipped(rest, trained))
@@ -75,84 +66,10 @@ public record UnreadFiles(Storage storage, Dataset settings) {
                         .toList();
     }
 
-    /** Whether a file is like train.csv beside test.csv. Other files are then taken for the source of those. */
-    private static boolean isSurelySplit(DataFile trained, List<DataFile> files) {
-        List<String> subject = subject(trained);
-        boolean isPlain = TRAIN_SPLIT.matcher(trained.name()).matches();
-        return files.stream()
-                .anyMatch(file ->
-                        file.use() == Use.HELD_OUT && (isPlain || subject(file).equals(subject)));
-    }
-
-    private static List<String> subject(DataFile file) {
-        return new SplitName(file.name().replace('/', ' ')).otherWords();
-    }
-
-    private void refuseUnsplit(List<DataFile> files, List<DataFile> rest, List<DataFile> trained) {
-        Set<String> stems = trained.stream().map(UnreadFiles::stem).collect(Collectors.toSet());
-        // A file in another format is probably a copy if it has the same stem, or if the files name their split.
-        boolean areNamed = trained.stream().anyMatch(file -> !file.group().isEmpty());
-        List<String> names = rest.stream()
-                .filter(file -> isInOtherFormat(file)
-                        ? !areNamed && !stems.contains(stem(file))
-                        : file.use() == Use.OTHER_SPLIT && file.note().isEmpty())
-                .filter(file -> file.status().getLen() > 0 && hasPrompts(file))
-                .map(DataFile::name)
-                .toList();
-        if (!names.isEmpty() && !trained.isEmpty() && trained.stream().noneMatch(file -> isSurelySplit(file, files))) {
-            throw RunException.input(
-                    "Cannot infer which files of data %s to train on: to read %s would leave"
-                            + " out %s (to read all, give a pattern of files of one format as the data's path, such as '%s/%s';"
-                            + " otherwise name only the files to read)",
-                    settings.path(),
-                    trained.get(0).name(),
-                    Quote.listed(names),
-                    settings.path().replaceFirst("/$", ""),
-                    names.get(0).replaceAll("[^/]+/", "*/").replaceFirst("[^/]+(?=\\.[^./]+$)", "*"));
-        }
-    }
-
-    private boolean isInOtherFormat(DataFile file) {
-        return file.use() == Use.NO_DATA
-                && !settings.format().fits(file.name())
-                && !SplitName.of(file.name()).isHeldOut();
-    }
-
     private boolean hasPrompts(DataFile file) {
         Set<String> columns = columnsIn(file).orElse(Set.of());
         return PROMPT_ROLES.stream()
                 .anyMatch(role -> columns.contains(settings.columns().getOrDefault(role, "")));
-    }
-
-    /** Returns "sums" for sums.csv, and for the parts that Spark writes into the folder sums.parquet. */
-    private static String stem(DataFile file) {
-        String path = file.name().split("\\.", 2)[0];
-        return path.substring(path.lastIndexOf('/') + 1);
-    }
-
-    private void refuseTopics(List<DataFile> files, List<DataFile> trained) {
-        if (!settings.heldOut().paths().contains(settings.path())
-                || trained.stream().anyMatch(file -> !file.group().isEmpty())) {
-            return;
-        }
-        Path root = new DataFiles(storage, settings.format()).root(settings.path());
-        for (DataFile file : files) {
-            String name = DataFiles.name(root, file.status());
-            Matcher topic = TOPIC.matcher(name);
-            if (topic.matches()
-                    && !file.group().isEmpty()
-                    && trained.stream()
-                            .noneMatch(other ->
-                                    DataFiles.name(root, other.status()).contains(topic.group(1)))) {
-                throw RunException.input(
-                        "Cannot infer which files of data %s to train on: %s is named like a held-out split, but no file"
-                                + " like its train split (to train on it, rename it; to hold it out, %s)",
-                        settings.path(),
-                        name,
-                        Term.SET_ADVICE.of(
-                                "task.held-out=" + Storage.shown(file.status().getPath())));
-            }
-        }
     }
 
     private Optional<Warning> configurations(List<DataFile> files, DataFile trained) {

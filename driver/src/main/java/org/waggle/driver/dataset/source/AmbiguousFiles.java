@@ -1,0 +1,122 @@
+package org.waggle.driver.dataset.source;
+
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.apache.hadoop.fs.Path;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.layout.DataFile;
+import org.waggle.driver.dataset.layout.DataFile.Use;
+import org.waggle.driver.dataset.layout.SplitName;
+import org.waggle.driver.dataset.schema.Quote;
+import org.waggle.executor.prompt.task.Dataset;
+
+/**
+ * Stops a run if the names of a dataset's files do not tell which of them are to be trained on.
+ *
+ * @param files all of the dataset's files
+ * @param trained those that would be trained on
+ */
+record AmbiguousFiles(Storage storage, Dataset settings, List<DataFile> files, List<DataFile> trained) {
+    /** Keywords of held-out splits that also end the names of topics, as in web-dev and unit-testing. */
+    private static final Pattern TOPIC = Pattern.compile("(?i)(?:.*/)?([^/]*\\p{L})[-_ ](?:dev|testing)[./].*");
+
+    /** A file or folder that is named only for the train split, or a shard of that split. */
+    private static final Pattern TRAIN_SPLIT =
+            Pattern.compile("(?is)(.*[/=])?train(ing)?([-_ ]?[0-9]|[./]|_\\w+-[0-9]{5}-of-).*");
+
+    /** The stem of a file that Hugging Face datasets has converted from others. */
+    private static final Pattern SHARD = Pattern.compile(".*-[0-9]{5}-of-[0-9]{5}.*");
+
+    /** Whether a file is like train.csv beside test.csv. Other files are then taken for the source of those. */
+    private boolean isSurelySplit(DataFile trained) {
+        List<String> subject = subject(trained);
+        boolean isPlain = TRAIN_SPLIT.matcher(trained.name()).matches();
+        return files.stream()
+                .anyMatch(file ->
+                        file.use() == Use.HELD_OUT && (isPlain || subject(file).equals(subject)));
+    }
+
+    private static List<String> subject(DataFile file) {
+        return new SplitName(file.name().replace('/', ' ')).otherWords();
+    }
+
+    /**
+     * Refuses files with prompts that are in no split, or in another format.
+     *
+     * @param rest the files that are not held out
+     */
+    void refuseUnsplit(List<DataFile> rest, Predicate<DataFile> hasPrompts) {
+        boolean isSplit = trained.stream().anyMatch(this::isSurelySplit);
+        Set<String> stems = trained.stream().map(AmbiguousFiles::stem).collect(Collectors.toSet());
+        // Beside files that name their split, one that names none is probably what they were made from.
+        boolean areNamed = trained.stream().anyMatch(file -> !file.group().isEmpty());
+        boolean arePublished =
+                trained.stream().anyMatch(file -> SHARD.matcher(stem(file)).matches());
+        Predicate<DataFile> isMoreTraining =
+                file -> !arePublished && SplitName.of(file.name()).kind().isPresent();
+        List<String> names = rest.stream()
+                .filter(file -> isInOtherFormat(file)
+                        ? !stems.contains(stem(file)) && (isMoreTraining.test(file) || !(areNamed || isSplit))
+                        : !isSplit
+                                && file.use() == Use.OTHER_SPLIT
+                                && file.note().isEmpty())
+                .filter(file -> file.status().getLen() > 0 && hasPrompts.test(file))
+                .map(DataFile::name)
+                .toList();
+        if (!names.isEmpty() && !trained.isEmpty()) {
+            throw RunException.input(
+                    "Cannot infer which files of data %s to train on: to read %s would leave"
+                            + " out %s (to read all, give a pattern of files of one format as the data's path, such as '%s/%s';"
+                            + " otherwise name only the files to read)",
+                    settings.path(),
+                    trained.get(0).name(),
+                    Quote.listed(names),
+                    settings.path().replaceFirst("/$", ""),
+                    names.get(0).replaceAll("[^/]+/", "*/").replaceFirst("[^/]+(?=\\.[^./]+$)", "*"));
+        }
+    }
+
+    private boolean isInOtherFormat(DataFile file) {
+        return file.use() == Use.NO_DATA
+                && !settings.format().fits(file.name())
+                && !SplitName.of(file.name()).isHeldOut();
+    }
+
+    /** Returns "sums" for sums.csv, and for the parts that Spark writes into the folder sums.parquet. */
+    private static String stem(DataFile file) {
+        String path = file.name().split("\\.", 2)[0];
+        return path.substring(path.lastIndexOf('/') + 1);
+    }
+
+    /** Refuses a file that would be held out for the last word of its topic. */
+    void refuseTopics() {
+        if (!settings.heldOut().paths().contains(settings.path())
+                || trained.stream().anyMatch(file -> !file.group().isEmpty())) {
+            return;
+        }
+        Path root = new DataFiles(storage, settings.format()).root(settings.path());
+        for (DataFile file : files) {
+            String name = DataFiles.name(root, file.status());
+            Matcher topic = TOPIC.matcher(name);
+            if (topic.matches()
+                    && !file.group().isEmpty()
+                    && trained.stream()
+                            .noneMatch(other ->
+                                    DataFiles.name(root, other.status()).contains(topic.group(1)))) {
+                throw RunException.input(
+                        "Cannot infer which files of data %s to train on: %s is named like a held-out split, but no file"
+                                + " like its train split (to train on it, rename it; to hold it out, %s)",
+                        settings.path(),
+                        name,
+                        Term.SET_ADVICE.of(
+                                "task.held-out=" + Storage.shown(file.status().getPath())));
+            }
+        }
+    }
+}
