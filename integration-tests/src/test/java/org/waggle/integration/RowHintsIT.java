@@ -299,6 +299,19 @@ class RowHintsIT {
     }
 
     @Test
+    void nullArgumentsThatTheToolDoesNotTakeAreNotTrained() throws IOException {
+        String call =
+                "'content':'','tool_calls':[{'function':{'name':'f','arguments':{'a':1,'b':null,'c':null,'d':null}}}]";
+        String tools = "{'tools':[{'function':{'name':'f','parameters':{'properties':"
+                + "{'a':{'type':'integer'},'b':{'type':'string'},'c':null,'d':{'type':['string','null']}}}}}],";
+        String task =
+                file("a.jsonl", tools + CHAT.replace("'content':'No'", call).substring(1));
+
+        assertThat(shown(task, "sft")).contains("{\"a\": 1, \"d\": null}", "null arguments, such as 'd'");
+        assertThat(shown(task, "sft", "task.preprocessing=trl")).contains("\"b\": null, \"c\": null");
+    }
+
+    @Test
     void anOversizedValueOfATableIsRefusedAndAVeryLongOneIsNotTokenized() {
         String task = "{type: table, too-long: refuse, sql: \"SELECT array(named_struct('role', 'user', 'content',"
                 + " repeat('x', int(id) + %d))) prompt FROM range(1)\"}";

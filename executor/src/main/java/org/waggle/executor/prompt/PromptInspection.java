@@ -2,6 +2,7 @@ package org.waggle.executor.prompt;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -22,6 +23,16 @@ public record PromptInspection(Prompts prompts) {
      */
     public List<String> omitted(Problem problem, boolean isCompleted) {
         return isCompleted ? prompts.omittedWhenCompleted(problem) : prompts.omitted(problem);
+    }
+
+    /** Returns the name of a tool call's argument that reaches the template as null, if a problem has one. */
+    public Optional<String> nullArgument(Problem problem) {
+        return prompts.storedChats(problem).stream()
+                .flatMap(chat -> OpenAiToolCalls.functions(chat).stream())
+                .flatMap(call -> call.path(OpenAiToolCalls.ARGUMENTS).properties().stream())
+                .filter(argument -> argument.getValue().isNull())
+                .map(Map.Entry::getKey)
+                .findFirst();
     }
 
     /** Whether the chat template is applied to a problem. */

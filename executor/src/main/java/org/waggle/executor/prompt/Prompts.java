@@ -277,7 +277,7 @@ public final class Prompts {
                 .toList();
     }
 
-    private List<ObjectNode> storedChats(Problem problem) {
+    List<ObjectNode> storedChats(Problem problem) {
         return Stream.of(REPLY, ReservedExtra.CHOSEN, ReservedExtra.REJECTED)
                 .map(key -> ChatJson.stored(problem, key))
                 .distinct()
@@ -370,10 +370,12 @@ public final class Prompts {
         if (usesTranscript()) {
             return chat;
         }
+        boolean isVerbatim = problem.extra().containsKey(ReservedExtra.UNESCAPED);
+        if (!isVerbatim) {
+            MergedArguments.separate(chat);
+        }
         ObjectNode normal = OpenAiToolCalls.normalize(HarmonyChat.withAnalysis(chat, tokenizer), this::render);
-        return problem.extra().containsKey(ReservedExtra.UNESCAPED)
-                ? normal
-                : new TurnTokens(tokenizer, template(normal).markers()).escape(normal);
+        return isVerbatim ? normal : new TurnTokens(tokenizer, template(normal).markers()).escape(normal);
     }
 
     /** Adds the recipe's system message and template variables to a chat that lacks them, in place. */

@@ -54,7 +54,7 @@ record RowInspection(RowTask settings, RequiredColumns required, ModelSpec model
                     .filter(any -> control.isEmpty())
                     .ifPresent(marker -> found.put(RowHint.OTHER_TEMPLATE, marker));
             inspectPrompt(problem, found);
-            inspectArguments(problem, found);
+            inspectArguments(prompts, problem, found);
             // The environment decides what an episode's template gets.
             if (!required.consumers().openEpisodes()) {
                 prompts.omitted(problem, required.reply() || required.pair())
@@ -99,14 +99,15 @@ record RowInspection(RowTask settings, RequiredColumns required, ModelSpec model
                 && !(settings instanceof Table table && table.name().isBlank());
     }
 
-    private void inspectArguments(Problem problem, Map<RowHint, String> found) {
+    private void inspectArguments(PromptInspection prompts, Problem problem, Map<RowHint, String> found) {
         Stream.concat(Stream.of(problem.chat().json()), trainedTexts(problem))
                 .filter(json -> json.contains("\"tool_calls\""))
                 .flatMap(json -> CellJson.parsed(new TextNode(json)).findValues("arguments").stream())
                 .forEach(arguments -> {
-                    arguments.properties().stream()
-                            .filter(argument -> argument.getValue().isNull())
-                            .forEach(argument -> found.putIfAbsent(RowHint.NULL_ARGUMENT, argument.getKey()));
+                    if (arguments.properties().stream()
+                            .anyMatch(argument -> argument.getValue().isNull())) {
+                        prompts.nullArgument(problem).ifPresent(name -> found.putIfAbsent(RowHint.NULL_ARGUMENT, name));
+                    }
                     if (hasStructArguments && arguments.size() > 1) {
                         found.putIfAbsent(RowHint.STRUCT_ARGUMENTS, "%.80s".formatted(arguments));
                     }

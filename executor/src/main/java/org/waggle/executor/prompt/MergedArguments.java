@@ -1,0 +1,43 @@
+package org.waggle.executor.prompt;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import org.waggle.common.episode.Chats;
+import org.waggle.common.storage.Json;
+
+/**
+ * Undoes what Arrow does to the tools of a table: it gives each schema and each call the arguments of all others, as
+ * nulls, which {@code Dataset.to_json} then writes out.
+ */
+final class MergedArguments {
+    private MergedArguments() {}
+
+    /** Removes, in place, the parameters without a schema, and the null arguments that their tool does not take. */
+    static void separate(ObjectNode chat) {
+        for (JsonNode tool : chat.path(Chats.TOOLS)) {
+            JsonNode function = Chats.function(tool);
+            JsonNode parameters = function.path("parameters");
+            if (parameters.path("properties") instanceof ObjectNode properties) {
+                properties
+                        .properties()
+                        .removeIf(parameter -> parameter.getValue().isNull());
+                for (ObjectNode call : OpenAiToolCalls.functions(chat)) {
+                    if (call.path(OpenAiToolCalls.NAME).equals(function.path(OpenAiToolCalls.NAME))
+                            && call.path(OpenAiToolCalls.ARGUMENTS) instanceof ObjectNode arguments) {
+                        arguments
+                                .properties()
+                                .removeIf(argument ->
+                                        argument.getValue().isNull() && !takesNull(parameters, argument.getKey()));
+                    }
+                }
+            }
+        }
+    }
+
+    /** A schema can allow null in many ways, each of which spells the word. */
+    private static boolean takesNull(JsonNode parameters, String name) {
+        return parameters.path("properties").path(name).toString().contains("null")
+                || Json.elements(parameters.path("required"))
+                        .anyMatch(required -> required.asText().equals(name));
+    }
+}
