@@ -16,6 +16,7 @@ import org.waggle.common.message.Term;
 import org.waggle.common.spi.CompletionVerifier;
 import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.executor.score.reward.answer.AcceptedAnswers;
+import org.waggle.executor.score.reward.answer.Exclusions;
 import org.waggle.executor.score.reward.answer.FinalAnswer;
 
 /**
@@ -28,8 +29,8 @@ import org.waggle.executor.score.reward.answer.FinalAnswer;
  * continuous reward.
  *
  * <p>The score is 0 if no decimal number in the range of a double can be extracted, or if the last number is a
- * fraction, is denied or is one of two alternatives. Commas or spaces may separate thousands. A minus after a letter,
- * digit or closing parenthesis is not a sign, as in {@code 10-12 days}.
+ * fraction, is denied, is only a bound or is one of two alternatives. Commas or spaces may separate thousands. A minus
+ * after a letter, digit or closing parenthesis is not a sign, as in {@code 10-12 days}.
  */
 @Doc("Compares the completion with the ground truth as decimal numbers. A completion without a number scores" + " 0.")
 public record Numeric(
@@ -63,11 +64,10 @@ public record Numeric(
     /** A minus sign before a currency symbol. */
     private static final Pattern BEFORE_CURRENCY = Pattern.compile("(?<![\\p{L}\\p{N})%])-([$€£¥₹])(?=[0-9.])");
 
-    /** What precedes a number that is denied, or offered beside another. In {@code 1/2 or 0.5}, it is only restated. */
-    private static final Pattern NOT_MEANT =
-            Pattern.compile("(?i)(?:\\bnot|(?<![/0-9.])[0-9][0-9.]*,? or) [$€£¥₹]?\\z");
+    /** What precedes a number that is offered beside another. In {@code 1/2 or 0.5}, it is only restated. */
+    private static final Pattern ALTERNATIVE = Pattern.compile("(?i)(?<![/0-9.])[0-9][0-9.]*,? or [$€£¥₹]?\\z");
 
-    /** The number of characters in which {@link #NOT_MEANT} is sought. */
+    /** The number of characters in which {@link #ALTERNATIVE} is sought. */
     private static final int BEFORE = 40;
 
     public Numeric {
@@ -120,7 +120,8 @@ public record Numeric(
                 .results()
                 .reduce((earlier, later) -> later)
                 .filter(number -> !isDivisor(signed, number.start()))
-                .filter(number -> !NOT_MEANT
+                .filter(number -> !Exclusions.excludes(signed, number.start(), number.end()))
+                .filter(number -> !ALTERNATIVE
                         .matcher(signed.substring(Math.max(0, number.start() - BEFORE), number.start()))
                         .find())
                 .map(MatchResult::group)

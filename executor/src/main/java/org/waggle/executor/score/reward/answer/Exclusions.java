@@ -1,10 +1,10 @@
-package org.waggle.executor.score.reward.math;
+package org.waggle.executor.score.reward.answer;
 
 import com.google.re2j.Pattern;
 
 /** Numbers that a text denies or gives only as a bound: {@code it cannot be 12}, {@code less than 12}. */
-final class Exclusions {
-    private static final String OPENING = "(?:[\\s*_\"'($]|\\\\[(\\[$]|\\\\boxed\\{|})*$";
+public final class Exclusions {
+    private static final String OPENING = "(?:[\\s*_\"'($€£¥₹]|\\\\[(\\[$]|\\\\boxed\\{|})*$";
     private static final String DENIAL =
             "(?:\\b(?:not|cannot|never|neither|nor|instead of|(?:rather|other) than|anything but|different from)|(?:is|are|was|ca|could|does|wo|would|should)n['’]t|≠|\\s!=|\\\\neq?)"
                     + "(?: (?:just|only|exactly|possibly|quite|be|equal|to|the))*|\\bis not:";
@@ -40,13 +40,15 @@ final class Exclusions {
 
     private Exclusions() {}
 
-    /** Returns whether the text denies a number or formula, or gives it only as a bound. */
-    static boolean excludes(String text, Candidate candidate) {
-        return surrounds(BEFORE, text, candidate.start(), candidate.end());
+    /**
+     * Returns whether the text denies the number or formula between two character offsets, or gives it only as a bound.
+     */
+    public static boolean excludes(String text, int start, int end) {
+        return surrounds(BEFORE, text, start, end);
     }
 
     /** Returns whether the text denies the boxed value between two character offsets, or gives it only as a bound. */
-    static boolean excludesBox(String text, int start, int end) {
+    public static boolean excludesBox(String text, int start, int end) {
         return surrounds(BEFORE_BOX, text, start, end);
     }
 

@@ -5,6 +5,7 @@ import com.google.re2j.Pattern;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.waggle.executor.score.reward.answer.Exclusions;
 
 /** Extracts answers from LaTeX {@code \boxed} and {@code \fbox} commands. */
 final class Boxes {

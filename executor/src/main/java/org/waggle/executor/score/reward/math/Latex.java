@@ -6,6 +6,7 @@ import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import java.util.List;
 import java.util.Optional;
+import org.waggle.executor.score.reward.answer.Exclusions;
 import org.waggle.executor.score.reward.math.MathExpression.Items;
 import org.waggle.executor.score.reward.math.MathExpression.Words;
 
@@ -59,7 +60,7 @@ final class Latex {
     private static Optional<MathExpression> only(String text) {
         List<Candidate> numbers = PlainNumbers.in(text);
         List<Candidate> relevant = numbers.stream()
-                .filter(number -> !Exclusions.excludes(text, number))
+                .filter(number -> !Exclusions.excludes(text, number.start(), number.end()))
                 .toList();
         return Parts.last(text, relevant).filter(value -> numbers.size() == 1 || value instanceof Items);
     }

@@ -7,6 +7,7 @@ import com.google.re2j.Pattern;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import org.waggle.executor.score.reward.answer.Exclusions;
 
 /**
  * Filters out side remarks that accompany an answer: {@code 18, not 20}, {@code 36 eggs (3 dozen)}, {@code 5/6 ≈ 0.83}.
@@ -48,7 +49,9 @@ final class Remarks {
                 remark++;
             }
             boolean isInside = remark < remarks.size() && remarks.get(remark)[0] <= candidate.start();
-            if (!isInside && !Exclusions.excludes(text, candidate) && !isRounded(text, candidate)) {
+            if (!isInside
+                    && !Exclusions.excludes(text, candidate.start(), candidate.end())
+                    && !isRounded(text, candidate)) {
                 left.add(candidate);
             }
         }

@@ -111,7 +111,13 @@ class OtherLanguagesTest {
 
     @Test
     void numericCreditsNoNumberThatIsDeniedOrOneOfTwo() {
-        for (String text : List.of("11 oder 12", "11 or 12", "Die Antwort ist nicht 12.", "The answer is not 12.")) {
+        for (String text : List.of(
+                "11 oder 12",
+                "11 or 12",
+                "Die Antwort ist nicht 12.",
+                "The answer is not 12.",
+                "It cannot be 12",
+                "less than 12")) {
             assertThat(score(NUMERIC, "12", text)).as(text).isZero();
         }
         assertThat(score(NUMERIC, "12", "It is not 11, but 12.")).isEqualTo(1);
