@@ -14,6 +14,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.waggle.common.warning.Warning;
 import org.waggle.common.warning.WarningKind;
 
@@ -60,19 +62,54 @@ class UnreadDataIT {
     void unusedColumnsAreReportedUntilTheColumnsAreSet() throws IOException {
         String task = rows(
                 "a.jsonl",
-                "{'Body':'Ann has # pens.','Question':'How many on day #?','id':#,"
+                "{'Intro':'Ann has # pens.','Question':'How many on day #?','id':#,"
                         + "'solution':'She has 3, by rule 99.','final_answer':'3','split':'<train|test>'}");
 
         assertThat(data.shown(task, GRPO, MATH))
                 .contains("ground truth: 99, as math reads it in: She has 3, by rule 99.");
         assertThat(warning(WarningKind.UNREAD_COLUMNS))
                 .isEqualTo(
-                        "columns that are not read: Body (4 rows, such as \"Ann has 0 pens.\"), final_answer (4 rows, such as 3),"
+                        "columns that are not read: Intro (4 rows, such as \"Ann has 0 pens.\"), final_answer (4 rows, such as 3),"
                                 + " split (4 rows, such as \"train\" and \"test\"). To use one, or to confirm that none is needed,"
                                 + " set task.columns, now {answer: solution, prompt: Question}; a template joins columns, as in"
-                                + " prompt: \"{Body} {Question}\"; to select rows, use SQL");
+                                + " prompt: \"{Intro} {Question}\"; to select rows, use SQL");
         assertThat(data.shown(task, GRPO, MATH, "task.columns={prompt: Question, answer: solution}"))
                 .doesNotContain("hint");
+    }
+
+    @Test
+    void theBodyOfAnAnsweredQuestionPrecedesIt() throws IOException {
+        String task = rows("a.jsonl", "{'Body':'Ann has 3 pens.','Question':'How many?','Answer':3}");
+
+        assertThat(data.shown(task, GRPO, MATH)).containsPattern("user:Ann has 3 pens\\.\\S*How many");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'category':'<billing|delivery>'", "'label':<0|1>"})
+    void sftStopsAtTextsWithClassesUntilItKnowsWhichToLearn(String column) throws IOException {
+        String task = rows("a.jsonl", "{'text':'Please help me with order 77#.',%s}".formatted(column));
+
+        data.shown(task, "sft");
+        assertThat(data.refusals())
+                .singleElement()
+                .asString()
+                .contains("task.columns.prompt=text --set task.columns.answer=", "task.columns.text=text");
+        data.shown(task, "sft", "task.columns.text=text");
+        assertThat(data.refusals()).isEmpty();
+    }
+
+    @Test
+    void aRunStopsIfMostRowsAreDroppedWithoutASettingThatSaysSo() throws IOException {
+        String article = "{'text':'%s'}".formatted("x y z ".repeat(50_000));
+        String articles = data.file("a.jsonl", "{'text':'Short.'}", article, article);
+        String blank = "{'prompt':'Hi','response':''}";
+
+        data.shown(articles, "sft");
+        assertThat(data.refusals()).singleElement().asString().contains("most rows", "a longer context");
+        data.shown(articles, "sft", "task.max-tokens=20");
+        assertThat(data.refusals()).isEmpty();
+        data.shown(data.file("b.jsonl", blank, blank, blank.replace("''", "'Ho'")), "sft");
+        assertThat(data.refusals()).singleElement().asString().contains("2 dropped for an empty completion");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package org.waggle.common.warning;
 
 import java.io.Serializable;
+import org.waggle.common.failure.RunException;
 import org.waggle.common.message.Term;
 
 /**
@@ -16,6 +17,18 @@ public record Warning(String name, String message) implements Serializable {
     /** Returns the message in the command line's words. */
     public String text() {
         return Term.plain(message);
+    }
+
+    /**
+     * Returns this warning, for work that uses a model outside a run.
+     *
+     * @throws RunException if its kind {@link WarningKind#stopsInference stops inference}
+     */
+    public Warning ofInference() {
+        if (WarningKind.named(name).filter(WarningKind::stopsInference).isPresent()) {
+            throw RunException.input("Cannot continue: %s", message);
+        }
+        return this;
     }
 
     /** Returns the printed form: the message after {@code hint:} or {@code warning:}. */

@@ -15,6 +15,8 @@ public enum WarningKind {
             "Columns or nested fields that are not read hold text, lists, or values that tell rows apart, such as a weight. Give one a role in `task.columns`, join several with a template such as `prompt: \"{body} {question}\"`, or select rows with SQL. Setting `task.columns` confirms that the others are not needed. In a `waggle.trl` script, move the value into the prompt with `dataset.map`, or remove the column."),
     UNREAD_IMAGES(
             "The model reads images, and the data have a column of them that has no role, so the model answers without seeing them. Add `prompt_images: COLUMN` to `task.columns`. Web addresses are not downloaded, so store the files or their paths."),
+    UNREAD_CLASSES(
+            "SFT would learn to write the column `text`, and not the class that another column gives it. Set `task.columns` to `{prompt: text, answer: COLUMN}` to learn the classes, or to `{text: text}` to learn the texts."),
     UNREAD_MESSAGE_KEYS(
             "A key of a message, a content part or a template variable changes neither the tokens nor the loss mask. Move text into `content` and calls into `tool_calls`, mask a turn with `weight: 0`, or use a chat template that reads the key."),
     UNKNOWN_ROLES(
@@ -25,6 +27,8 @@ public enum WarningKind {
             "A dataset's folder has data files that are in no split that is read, or files of another format. Give a pattern of the files to read, or join them with SQL."),
     PROMPTS_ALSO_HELD_OUT(
             "Most training rows are dropped because the held-out set has their prompt. If the rows differ in what the reward reads, keep them with `task.preprocessing: trl`."),
+    MOST_ROWS_DROPPED(
+            "Most rows exceed the model's context or have an empty completion, so the model would learn from the few others. Use a model with a longer context, cut the rows with `task.truncate`, or check the completion's column."),
     MANY_UNUSABLE_ROWS(
             "Rows that are invalid, too long, or without a token to train on are dropped, and there is more than one for 20 training rows. The data's summary gives the reasons. Correct the rows, or raise `task.max-tokens` if you have set it."),
     MANY_EMPTY_COMPLETIONS(
@@ -48,7 +52,7 @@ public enum WarningKind {
     FINAL_ASSISTANT_TURN(
             "An RL prompt ends in an assistant message, which is left out. To continue it instead, set the template variable `continue_final_message`."),
     NULL_TOOL_ARGUMENTS(
-            "Tool calls are trained with null arguments, which Arrow may have filled in from other rows. Remove them, or give the column the feature `Json()`."),
+            "Tool calls are trained with null arguments, which Arrow may have filled in from other rows. Outside `waggle.trl`, those that the tool's schema rules out are dropped. Remove the others, or give the column the feature `Json()`."),
     STRUCT_TOOL_ARGUMENTS(
             "A table stores the arguments of all tool calls as one struct, which fixes their order and number types. Store the arguments as JSON text."),
     INVALID_ROWS_TRAINED(
@@ -269,6 +273,9 @@ public enum WarningKind {
     /** The run would not do what was asked, and only the user knows the correction. */
     private static final Set<WarningKind> REFUSALS = EnumSet.of(
             UNREAD_IMAGES,
+            UNREAD_CLASSES,
+            MOST_ROWS_DROPPED,
+            MISSING_CAPTIONS,
             UNAPPLIED_ATTENTION_MASK,
             UNBALANCED_LABELS,
             OTHER_CHAT_TEMPLATE,
@@ -300,6 +307,10 @@ public enum WarningKind {
             ROUTER_LOSS_NOT_APPLIED,
             OPTIMIZER_RESET,
             RANDOM_TRANSFORM);
+
+    /** Inference allows no warnings by name, so these are the refusals whose cause a user can always remove. */
+    private static final Set<WarningKind> REFUSALS_OF_INFERENCE =
+            EnumSet.of(UNREAD_WEIGHTS, TABLE_READ_AS_FILES, TABLE_VERSION_GUESSED);
 
     private static final Set<WarningKind> OF_TRAINING = EnumSet.of(
             CONSTANT_REWARD,
@@ -354,6 +365,11 @@ public enum WarningKind {
     /** Returns whether it stops a new run before step 1, unless the recipe allows it. */
     public boolean isRefusal() {
         return REFUSALS.contains(this);
+    }
+
+    /** Returns whether it also stops inference, an evaluation and an export. */
+    public boolean stopsInference() {
+        return REFUSALS_OF_INFERENCE.contains(this);
     }
 
     /** Returns whether it tells how training goes, and not how the run is set up. */

@@ -24,9 +24,9 @@ public final class InferenceHints {
         }
     }
 
-    /** Prints one hint. */
+    /** Prints one hint, unless it {@link Warning#ofInference stops inference}. */
     public static void print(Warning hint) {
-        RECEIVER.get().accept(hint);
+        RECEIVER.get().accept(hint.ofInference());
     }
 
     /** Prints a hint if the model has generation settings that sampling with the given ones ignores. */

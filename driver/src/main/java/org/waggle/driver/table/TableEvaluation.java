@@ -65,6 +65,7 @@ public record TableEvaluation(
             return new Evaluation.Subject(initial, 0, ModelLoss.of(recipe, initial));
         }
         Model trained = new ModelLoader(storage).readFor(recipe, model, ModelChoice.NEWEST);
+        trained.hints().forEach(InferenceHints::print);
         Path folder =
                 new RunFolders(storage).modelFolder(model, ModelChoice.NEWEST).folder();
         return new Evaluation.Subject(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -46,6 +47,20 @@ class UnreadModelPartsTest {
 
         assertThat(said.code()).isEqualTo(2);
         assertThat(said.err()).contains("Cannot start the run", "lora_adapter/adapter_model.safetensors");
+    }
+
+    @Test
+    void neitherGenerateNorExportUsesTheBaseBesideSuchAnAdapter() throws IOException {
+        copy("lora-qwen3", model.resolve("lora_adapter"));
+        Path out = folder.resolve("exported");
+
+        for (Said said : List.of(
+                Said.to("", "generate", model.toString(), "3 + 4"),
+                Said.to("", "export", model.toString(), "--out", out.toString()))) {
+            assertThat(said.code()).isEqualTo(2);
+            assertThat(said.err()).contains("Cannot continue", "/lora_adapter as the model");
+        }
+        assertThat(out).doesNotExist();
     }
 
     @Test

@@ -20,8 +20,14 @@ final class WarningsPage {
     static String markdown() {
         return Arrays.stream(WarningKind.values())
                 .sorted(Comparator.comparing(WarningKind::id))
-                .map(kind -> "\n## %s\n\n%s\n"
-                        .formatted(kind.id(), (kind.isRefusal() ? "**Stops a new run.** " : "") + kind.explanation()))
+                .map(kind -> "\n## %s\n\n%s\n".formatted(kind.id(), stops(kind) + kind.explanation()))
                 .collect(Collectors.joining("", INTRODUCTION, ""));
+    }
+
+    private static String stops(WarningKind kind) {
+        if (kind.stopsInference()) {
+            return "**Stops a new run, inference and an export.** ";
+        }
+        return kind.isRefusal() ? "**Stops a new run.** " : "";
     }
 }

@@ -60,8 +60,8 @@ public final class ModelOptions {
         return new ModelLoader(storage);
     }
 
-    /** Prints a hint to standard error. */
+    /** Prints a hint to standard error, unless it {@link Warning#ofInference stops inference}. */
     public static void printHint(Warning hint) {
-        System.err.println(hint.line());
+        System.err.println(hint.ofInference().line());
     }
 }

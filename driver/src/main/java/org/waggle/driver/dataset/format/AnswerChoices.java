@@ -141,8 +141,11 @@ record AnswerChoices(List<String> texts, List<String> labels) {
     }
 
     private int asShown(RoleValues row, int stored) throws BadRow {
+        if (!isSorted(row)) {
+            return stored;
+        }
         JsonNode choice = CellJson.parsed(row.value(RowTask.CHOICES)).path(stored);
-        return isSorted(row) ? texts.indexOf(RowValues.shown(choice).strip()) : stored;
+        return texts.indexOf(RowValues.shown(choice).strip());
     }
 
     private int index(RoleValues row, String key) throws BadRow {

@@ -28,6 +28,10 @@ record Dolly() implements DatasetFormat {
         if (isQuestion) {
             roles.assign(RowTask.CONTEXT, "instruction");
         }
+        // Without another reply, the body may be the answer to the question.
+        if (isQuestion && roles.hasReply()) {
+            roles.assign(RowTask.CONTEXT, "body");
+        }
         // Beside an instruction or a query alone, a text may be the reply.
         boolean isAnswered =
                 roles.hasReply() && (roles.isIn(RowTask.PROMPT, "instruction") || roles.isIn(RowTask.PROMPT, "query"));

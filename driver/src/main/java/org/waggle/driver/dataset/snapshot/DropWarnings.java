@@ -9,9 +9,11 @@ import org.waggle.common.warning.Warning;
 import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.dataset.schema.Quote;
 import org.waggle.driver.dataset.validation.RowStatus;
+import org.waggle.executor.prompt.task.Preprocessing;
+import org.waggle.executor.prompt.task.RowTask;
 
 /** Warns if far more rows are dropped for a routine reason than in published datasets. */
-public record DropWarnings(Map<RowStatus, Long> counts) {
+public record DropWarnings(RowTask settings, Map<RowStatus, Long> counts) {
     /** Empty or unusable rows are usual up to one for this many training rows. */
     private static final int ROWS_PER_DROP = 20;
 
@@ -21,14 +23,17 @@ public record DropWarnings(Map<RowStatus, Long> counts) {
     public List<Warning> all() {
         List<Warning> warnings = new ArrayList<>();
         // Without any training row, the run fails with these counts.
+        if (count(RowStatus.TRAIN) > 0 && droppedUnasked() > count(RowStatus.TRAIN)) {
+            return List.of(WarningKind.MOST_ROWS_DROPPED.of("most rows cannot be used: %s, beside %s to train on (%s)"
+                    .formatted(
+                            listed(List.of(RowStatus.TOO_LONG, RowStatus.EMPTY_COMPLETION)),
+                            Quote.rows(count(RowStatus.TRAIN)),
+                            remedy())));
+        }
         if (count(RowStatus.TRAIN) > 0
                 && UNUSABLE.stream().mapToLong(this::count).sum() * ROWS_PER_DROP > count(RowStatus.TRAIN)) {
-            warnings.add(WarningKind.MANY_UNUSABLE_ROWS.of(
-                    "many rows cannot be used: %s, beside %s to train on (correct the rows%s)"
-                            .formatted(
-                                    unusable(),
-                                    Quote.rows(count(RowStatus.TRAIN)),
-                                    isLimited() ? ", or raise " + Term.KEY.of("task.max-tokens") : "")));
+            warnings.add(WarningKind.MANY_UNUSABLE_ROWS.of("many rows cannot be used: %s, beside %s to train on (%s)"
+                    .formatted(listed(UNUSABLE), Quote.rows(count(RowStatus.TRAIN)), remedy())));
         }
         if (count(RowStatus.EMPTY_COMPLETION) * ROWS_PER_DROP > count(RowStatus.TRAIN)) {
             warnings.add(WarningKind.MANY_EMPTY_COMPLETIONS.of(
@@ -44,16 +49,28 @@ public record DropWarnings(Map<RowStatus, Long> counts) {
         return warnings;
     }
 
-    private String unusable() {
-        return UNUSABLE.stream()
+    /** Counts the rows that are dropped without a setting that says so. */
+    private long droppedUnasked() {
+        return settings.preprocessing() instanceof Preprocessing.Standard
+                ? count(RowStatus.EMPTY_COMPLETION) + (settings.maxTokens() == 0 ? count(RowStatus.TOO_LONG) : 0)
+                : 0;
+    }
+
+    private String listed(List<RowStatus> statuses) {
+        return statuses.stream()
                 .filter(status -> count(status) > 0)
                 .map(status -> "%,d %s".formatted(count(status), status.text()))
                 .collect(Collectors.joining(", "));
     }
 
-    /** A row usually has nothing to train on because its completion was truncated away. */
-    private boolean isLimited() {
-        return count(RowStatus.TOO_LONG) + count(RowStatus.UNTRAINED) > 0;
+    private String remedy() {
+        // A row usually has nothing to train on because its completion was truncated away.
+        if (count(RowStatus.TOO_LONG) + count(RowStatus.UNTRAINED) == 0) {
+            return "correct the rows";
+        }
+        return settings.maxTokens() > 0
+                ? "correct the rows, or raise " + Term.KEY.of("task.max-tokens")
+                : "shorten the rows or RL's completions, or use a model with a longer context";
     }
 
     private long count(RowStatus status) {

@@ -346,7 +346,7 @@ public record Snapshot(
                                 .orElse(List.of()),
                         rules().map(rules -> rules.fileHints(storage(), sources))
                                 .orElse(List.of()),
-                        new DropWarnings(counts).all())
+                        new DropWarnings(settings, counts).all())
                 .flatMap(List::stream)
                 .toList();
     }

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.waggle.common.message.Term;
 import org.waggle.common.warning.Warning;
 import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.dataset.schema.ColumnPath;
@@ -26,6 +27,31 @@ public record UnreadColumns(RowTask settings, boolean imitates, Predicate<String
                 .filter(column -> !isReadElsewhere.test(column.getKey())
                         && !isReadElsewhere.test(column.getKey().replaceFirst("(?s)\\..*", "")))
                 .toList();
+        return unread.stream()
+                .filter(column -> isClassOfText(ColumnName.of(leaf(column.getKey())), column.getValue()))
+                .filter(column -> column.getValue().varies() && !settings.hasTrainersColumns())
+                .findFirst()
+                .map(column -> unreadClasses(column.getKey(), column.getValue()))
+                .or(() -> listed(unread));
+    }
+
+    private Warning unreadClasses(String column, ColumnContent content) {
+        String text = settings.columns().getOrDefault(RowTask.TEXT, RowTask.TEXT);
+        return WarningKind.UNREAD_CLASSES.of(
+                "the model would learn to write the texts, and not their classes in column %s, such as %s (to learn the classes, use %s; to learn the texts, %s)"
+                        .formatted(
+                                Quote.of(column),
+                                content.sample(),
+                                Term.SET.of("task.columns.prompt=" + text, "task.columns.answer=" + column),
+                                Term.SET.of("task.columns.text=" + text)));
+    }
+
+    /** Beside a plain document, a category is more likely the answer to it than metadata. */
+    private boolean isClassOfText(ColumnName name, ColumnContent content) {
+        return name.isClass() && imitates && RowTask.isPlainText(settings.columns()) && content.marks() > 0;
+    }
+
+    private Optional<Warning> listed(List<Map.Entry<String, ColumnContent>> unread) {
         List<String> items = unread.stream()
                 .map(column -> "%s (%s, such as %s)"
                         .formatted(
@@ -61,8 +87,7 @@ public record UnreadColumns(RowTask settings, boolean imitates, Predicate<String
         if (content.isUsual(content.sentences()) || (content.varies() && content.isUsual(content.splits()))) {
             return true;
         }
-        // Beside a plain document, a category is more likely the answer to it than metadata.
-        if (name.isClass() && imitates && RowTask.isPlainText(settings.columns()) && content.marks() > 0) {
+        if (isClassOfText(name, content)) {
             return true;
         }
         if (name.isMetadata()) {
