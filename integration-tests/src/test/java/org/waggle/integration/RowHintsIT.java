@@ -303,7 +303,7 @@ class RowHintsIT {
         String call =
                 "'content':'','tool_calls':[{'function':{'name':'f','arguments':{'a':1,'b':null,'c':null,'d':null}}}]";
         String tools = "{'tools':[{'function':{'name':'f','parameters':{'properties':"
-                + "{'a':{'type':'integer'},'b':{'type':'string'},'c':null,'d':{'type':['string','null']}}}}}],";
+                + "{'a':{'type':'integer'},'b':{'type':'string','enum':null},'c':null,'d':{'type':['string','null']}}}}}],";
         String task =
                 file("a.jsonl", tools + CHAT.replace("'content':'No'", call).substring(1));
 

@@ -2,6 +2,7 @@ package org.waggle.executor.prompt;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Set;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.storage.Json;
 
@@ -10,17 +11,20 @@ import org.waggle.common.storage.Json;
  * nulls, which {@code Dataset.to_json} then writes out.
  */
 final class MergedArguments {
+    /** The keywords of a schema whose value may be null. */
+    private static final Set<String> VALUES = Set.of("default", "const");
+
     private MergedArguments() {}
 
-    /** Removes, in place, the parameters without a schema, and the null arguments that their tool does not take. */
+    /**
+     * Removes, in place, the nulls in the parameters' schemas, and the null arguments that their tool does not take.
+     */
     static void separate(ObjectNode chat) {
         for (JsonNode tool : chat.path(Chats.TOOLS)) {
             JsonNode function = Chats.function(tool);
             JsonNode parameters = function.path("parameters");
             if (parameters.path("properties") instanceof ObjectNode properties) {
-                properties
-                        .properties()
-                        .removeIf(parameter -> parameter.getValue().isNull());
+                removeNulls(properties);
                 for (ObjectNode call : OpenAiToolCalls.functions(chat)) {
                     if (call.path(OpenAiToolCalls.NAME).equals(function.path(OpenAiToolCalls.NAME))
                             && call.path(OpenAiToolCalls.ARGUMENTS) instanceof ObjectNode arguments) {
@@ -32,6 +36,13 @@ final class MergedArguments {
                 }
             }
         }
+    }
+
+    private static void removeNulls(JsonNode schema) {
+        if (schema instanceof ObjectNode keys) {
+            keys.properties().removeIf(key -> key.getValue().isNull() && !VALUES.contains(key.getKey()));
+        }
+        schema.forEach(MergedArguments::removeNulls);
     }
 
     /** A schema can allow null in many ways, each of which spells the word. */
