@@ -53,6 +53,8 @@ public record Numeric(
         LAST
     }
 
+    private static final String BOX = "\\boxed{";
+
     private static final String SIGN = "(?:(?<![\\p{L}\\p{N})%])[+-])?";
 
     private static final Pattern NUMBER = Pattern.compile(SIGN
@@ -120,12 +122,18 @@ public record Numeric(
                 .results()
                 .reduce((earlier, later) -> later)
                 .filter(number -> !isDivisor(signed, number.start()))
-                .filter(number -> !Exclusions.excludes(signed, number.start(), number.end()))
+                .filter(number -> !isExcluded(signed, number))
                 .filter(number -> !ALTERNATIVE
                         .matcher(signed.substring(Math.max(0, number.start() - BEFORE), number.start()))
                         .find())
                 .map(MatchResult::group)
                 .orElse("");
+    }
+
+    private static boolean isExcluded(String text, MatchResult number) {
+        return text.startsWith(BOX, number.start() - BOX.length())
+                ? Exclusions.excludesBox(text, number.start(), number.end())
+                : Exclusions.excludes(text, number.start(), number.end());
     }
 
     /** Returns whether the number is a denominator, like the 4 in {@code 3/4}. */

@@ -120,6 +120,8 @@ class OtherLanguagesTest {
                 "less than 12")) {
             assertThat(score(NUMERIC, "12", text)).as(text).isZero();
         }
+        assertThat(score(NUMERIC, "12", "So x must be greater than \\boxed{12}."))
+                .isOne();
         assertThat(score(NUMERIC, "12", "It is not 11, but 12.")).isEqualTo(1);
         assertThat(score(NUMERIC, "0.5", "It is 1/2 or 0.5.")).isEqualTo(1);
     }
