@@ -85,7 +85,13 @@ class UnreadDataIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"'category':'<billing|delivery>'", "'label':<0|1>"})
+    @ValueSource(
+            strings = {
+                "'category':'<billing|delivery>'",
+                "'label':<0|1>",
+                "'label':<true|false>",
+                "'ticket_type':'<bug|idea>'"
+            })
     void sftStopsAtTextsWithClassesUntilItKnowsWhichToLearn(String column) throws IOException {
         String task = rows("a.jsonl", "{'text':'Please help me with order 77#.',%s}".formatted(column));
 

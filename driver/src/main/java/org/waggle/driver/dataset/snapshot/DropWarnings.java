@@ -24,13 +24,12 @@ public record DropWarnings(RowTask settings, Map<RowStatus, Long> counts) {
         List<Warning> warnings = new ArrayList<>();
         // Without any training row, the run fails with these counts.
         if (count(RowStatus.TRAIN) > 0 && droppedUnasked() > count(RowStatus.TRAIN)) {
-            return List.of(WarningKind.MOST_ROWS_DROPPED.of("most rows cannot be used: %s, beside %s to train on (%s)"
+            warnings.add(WarningKind.MOST_ROWS_DROPPED.of("most rows cannot be used: %s, beside %s to train on (%s)"
                     .formatted(
                             listed(List.of(RowStatus.TOO_LONG, RowStatus.EMPTY_COMPLETION)),
                             Quote.rows(count(RowStatus.TRAIN)),
                             remedy())));
-        }
-        if (count(RowStatus.TRAIN) > 0
+        } else if (count(RowStatus.TRAIN) > 0
                 && UNUSABLE.stream().mapToLong(this::count).sum() * ROWS_PER_DROP > count(RowStatus.TRAIN)) {
             warnings.add(WarningKind.MANY_UNUSABLE_ROWS.of("many rows cannot be used: %s, beside %s to train on (%s)"
                     .formatted(listed(UNUSABLE), Quote.rows(count(RowStatus.TRAIN)), remedy())));

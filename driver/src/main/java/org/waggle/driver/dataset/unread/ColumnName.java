@@ -78,7 +78,8 @@ public record ColumnName(List<String> words) {
 
     /** Whether it is named like the class of a text. */
     public boolean isClass() {
-        return CLASSES.contains(words.get(0));
+        return CLASSES.contains(words.get(0))
+                || (words.size() > 1 && (CLASSES.contains(last()) || last().equals("type")));
     }
 
     boolean isSolution() {

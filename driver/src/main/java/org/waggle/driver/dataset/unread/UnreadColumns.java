@@ -48,7 +48,10 @@ public record UnreadColumns(RowTask settings, boolean imitates, Predicate<String
 
     /** Beside a plain document, a category is more likely the answer to it than metadata. */
     private boolean isClassOfText(ColumnName name, ColumnContent content) {
-        return name.isClass() && imitates && RowTask.isPlainText(settings.columns()) && content.marks() > 0;
+        return name.isClass()
+                && imitates
+                && RowTask.isPlainText(settings.columns())
+                && (content.marks() > 0 || content.isFlag());
     }
 
     private Optional<Warning> listed(List<Map.Entry<String, ColumnContent>> unread) {
