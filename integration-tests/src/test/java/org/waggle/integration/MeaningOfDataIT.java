@@ -15,6 +15,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.waggle.driver.table.FileRows;
 
 /** Files and columns whose names could mean two things get the right meaning, or stop the run. */
 @ExtendWith(SharedSpark.class)
@@ -111,6 +112,19 @@ class MeaningOfDataIT {
                 .hasMessageContaining("would leave out train_2024.csv");
         assertThat(data.shown(task.formatted("b"), "sft")).contains("1 to train on");
         assertThat(data.shown(task.formatted("c"), "sft")).contains("1 to train on");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"train.jsonl, new.csv", "2025/train.jsonl, 2024/train.csv", "tickets.2025.jsonl, tickets.2024.csv"})
+    void neitherTrainingNorInferenceLeavesOutAFileInAnotherFormat(String lines, String csv) throws IOException {
+        data.file("a/" + lines, "{'prompt':'Ho','completion':'1'}");
+        data.file("a/" + csv, "prompt,completion", "Hi,1");
+        String path = folder.resolve("a").toString();
+
+        assertThatThrownBy(() -> data.shown("{path: '%s', format: jsonl}".formatted(path), "sft"))
+                .hasMessageContaining("would leave out " + csv);
+        assertThatThrownBy(() -> new FileRows(SharedSpark.session(), path))
+                .hasMessageContainingAll(lines, csv, "different formats");
     }
 
     @ParameterizedTest

@@ -23,6 +23,7 @@ import org.waggle.driver.dataset.source.OrcRows;
 import org.waggle.driver.dataset.source.ParquetRows;
 import org.waggle.driver.dataset.source.Source;
 import org.waggle.driver.dataset.source.TableSchemaInference;
+import org.waggle.driver.dataset.source.UnreadFiles;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.executor.prompt.task.BadRowAction;
 import org.waggle.executor.prompt.task.DataFormat;
@@ -39,7 +40,7 @@ public final class FileRows {
     /**
      * Finds the data files.
      *
-     * @throws RunException if there are no data files
+     * @throws RunException if there are no data files, or their rows are in several formats
      */
     public FileRows(SparkSession spark, String path) {
         Storage storage = HadoopSettings.storage(spark);
@@ -49,6 +50,9 @@ public final class FileRows {
         this.format = new FileSchemaInference(storage, path).format();
         this.files = origins.allSplits(path, format);
         files.warnings().forEach(InferenceHints::print);
+        if (files instanceof DataOrigin.Files) {
+            UnreadFiles.requireOneFormat(storage, path, format);
+        }
     }
 
     /** Whether the files declare the types of their columns, so that {@link #table} can read them. */

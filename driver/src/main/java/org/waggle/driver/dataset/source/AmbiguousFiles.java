@@ -1,11 +1,9 @@
 package org.waggle.driver.dataset.source;
 
 import java.util.List;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.message.Term;
@@ -30,8 +28,11 @@ record AmbiguousFiles(Storage storage, Dataset settings, List<DataFile> files, L
     private static final Pattern TRAIN_SPLIT =
             Pattern.compile("(?is)(.*[/=])?train(ing)?([-_ ]?[0-9]|[./]|_\\w+-[0-9]{5}-of-).*");
 
-    /** The stem of a file that Hugging Face datasets has converted from others. */
-    private static final Pattern SHARD = Pattern.compile(".*-[0-9]{5}-of-[0-9]{5}.*");
+    /** Marks a file that Hugging Face datasets has converted from others. */
+    private static final Pattern SHARD = Pattern.compile("-[0-9]{5}-of-[0-9]{5}");
+
+    private static final Pattern EXTENSION =
+            Pattern.compile("(?is)\\.(jsonl?|ndjson|[ct]sv|parquet|arrow|orc|txt)\\b.*");
 
     /** Whether a file is like train.csv beside test.csv. Other files are then taken for the source of those. */
     private boolean isSurelySplit(DataFile trained) {
@@ -53,16 +54,11 @@ record AmbiguousFiles(Storage storage, Dataset settings, List<DataFile> files, L
      */
     void refuseUnsplit(List<DataFile> rest, Predicate<DataFile> hasPrompts) {
         boolean isSplit = trained.stream().anyMatch(this::isSurelySplit);
-        Set<String> stems = trained.stream().map(AmbiguousFiles::stem).collect(Collectors.toSet());
-        // Beside files that name their split, one that names none is probably what they were made from.
-        boolean areNamed = trained.stream().anyMatch(file -> !file.group().isEmpty());
-        boolean arePublished =
-                trained.stream().anyMatch(file -> SHARD.matcher(stem(file)).matches());
-        Predicate<DataFile> isMoreTraining =
-                file -> !arePublished && SplitName.of(file.name()).kind().isPresent();
         List<String> names = rest.stream()
                 .filter(file -> isInOtherFormat(file)
-                        ? !stems.contains(stem(file)) && (isMoreTraining.test(file) || !(areNamed || isSplit))
+                        ? UnreadFiles.format(file).isPresent()
+                                && !isCopy(file, trained)
+                                && (!isSplit || SplitName.of(file.name()).kind().isPresent())
                         : !isSplit
                                 && file.use() == Use.OTHER_SPLIT
                                 && file.note().isEmpty())
@@ -88,10 +84,19 @@ record AmbiguousFiles(Storage storage, Dataset settings, List<DataFile> files, L
                 && !SplitName.of(file.name()).isHeldOut();
     }
 
-    /** Returns "sums" for sums.csv, and for the parts that Spark writes into the folder sums.parquet. */
+    /**
+     * Whether a file in another format has the name of one that is read, or is what a published dataset was made from.
+     */
+    static boolean isCopy(DataFile file, List<DataFile> read) {
+        String stem = stem(file);
+        return read.stream()
+                .anyMatch(one ->
+                        stem(one).equals(stem) || SHARD.matcher(one.name()).find());
+    }
+
+    /** Returns "sums" for sums.csv.gz, and for the parts that Spark writes into the folder sums.parquet. */
     private static String stem(DataFile file) {
-        String path = file.name().split("\\.", 2)[0];
-        return path.substring(path.lastIndexOf('/') + 1);
+        return EXTENSION.matcher(file.name()).replaceFirst("");
     }
 
     /** Refuses a file that would be held out for the last word of its topic. */

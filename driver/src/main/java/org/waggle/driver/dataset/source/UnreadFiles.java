@@ -1,6 +1,7 @@
 package org.waggle.driver.dataset.source;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -64,6 +65,40 @@ public record UnreadFiles(Storage storage, Dataset settings) {
                 : Stream.of(configurations(rest, trained.get(0)), skipped(rest, trained))
                         .flatMap(Optional::stream)
                         .toList();
+    }
+
+    /**
+     * Refuses a folder whose rows are spread over several formats, for inference, which reads all files of one.
+     *
+     * @throws RunException if a file in another format has the same columns, and is no copy
+     */
+    public static void requireOneFormat(Storage storage, String path, DataFormat format) {
+        Map<Boolean, List<DataFile>> byFormat = new DataFiles(storage, format)
+                .list(path).stream()
+                        .filter(file ->
+                                file.status().getLen() > 0 && format(file).isPresent())
+                        .collect(Collectors.partitioningBy(file -> format.fits(file.name())));
+        List<DataFile> read = byFormat.getOrDefault(true, List.of());
+        for (DataFile other : byFormat.getOrDefault(false, List.of())) {
+            if (!read.isEmpty()
+                    && !AmbiguousFiles.isCopy(other, read)
+                    && columnNames(storage, other).equals(columnNames(storage, read.get(0)))) {
+                throw RunException.input(
+                        "Cannot read data %s: %s and %s have the same columns in different formats (give a pattern of files of one format)",
+                        path, read.get(0).name(), other.name());
+            }
+        }
+    }
+
+    /** Returns none for a file that has no rows, such as a description in JSON. */
+    private static Set<String> columnNames(Storage storage, DataFile file) {
+        try {
+            return Set.copyOf(new FirstRows(storage, format(file).orElseThrow(), file.status())
+                    .schema()
+                    .names());
+        } catch (RunException e) {
+            return Set.of();
+        }
     }
 
     private boolean hasPrompts(DataFile file) {
@@ -153,7 +188,7 @@ public record UnreadFiles(Storage storage, Dataset settings) {
         }
     }
 
-    private static Optional<DataFormat> format(DataFile file) {
+    static Optional<DataFormat> format(DataFile file) {
         return Stream.of(DataFormat.JSONL, DataFormat.PARQUET, DataFormat.CSV, DataFormat.ARROW)
                 .filter(format -> format.fits(file.name()))
                 .findFirst();
