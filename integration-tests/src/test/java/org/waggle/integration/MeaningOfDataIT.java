@@ -106,19 +106,22 @@ class MeaningOfDataIT {
             data.file(name + ".jsonl", "{'prompt':'%s','completion':'1'}".formatted(name));
             data.file(name.charAt(0) + "/train_2024.csv", "prompt,completion", "Hi,1");
         }
+        data.file("d/train.jsonl", "{'prompt':'Ho','completion':'1'}");
+        data.file("d/data/train-00000-of-00001.csv", "prompt,completion", "Ho,1");
         String task = "{path: '%s/%%s', format: jsonl}".formatted(folder);
 
         assertThatThrownBy(() -> data.shown(task.formatted("a"), "sft"))
                 .hasMessageContaining("would leave out train_2024.csv");
-        assertThat(data.shown(task.formatted("b"), "sft")).contains("1 to train on");
-        assertThat(data.shown(task.formatted("c"), "sft")).contains("1 to train on");
+        for (String copied : List.of("b", "c", "d")) {
+            assertThat(data.shown(task.formatted(copied), "sft")).contains("1 to train on");
+        }
     }
 
     @ParameterizedTest
     @CsvSource({"train.jsonl, new.csv", "2025/train.jsonl, 2024/train.csv", "tickets.2025.jsonl, tickets.2024.csv"})
     void neitherTrainingNorInferenceLeavesOutAFileInAnotherFormat(String lines, String csv) throws IOException {
         data.file("a/" + lines, "{'prompt':'Ho','completion':'1'}");
-        data.file("a/" + csv, "prompt,completion", "Hi,1");
+        data.file("a/" + csv, "id,prompt,completion", "7,Hi,1");
         String path = folder.resolve("a").toString();
 
         assertThatThrownBy(() -> data.shown("{path: '%s', format: jsonl}".formatted(path), "sft"))

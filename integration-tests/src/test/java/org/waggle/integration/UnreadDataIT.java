@@ -105,6 +105,26 @@ class UnreadDataIT {
     }
 
     @Test
+    void theMetadataOfDocumentsIsNoClass() throws IOException {
+        data.shown(
+                rows("a.jsonl", "{'text':'A page.','content_mime_type':'<html|pdf>','meta':{'topic':'<art|law>'}}"),
+                "sft");
+
+        assertThat(data.refusals()).isEmpty();
+    }
+
+    @Test
+    void marksOfSplitsAreAppliedOrStopTheRun() throws IOException {
+        String row = "{'question':'What is # plus 2?','answer':'#','%s':'<train|test>'}";
+        String byDefault = "task.held-out=marked";
+
+        assertThat(data.shown(rows("a.jsonl", row.formatted("partition")), "sft", byDefault))
+                .contains("2 to train on, 2 held out");
+        data.shown(rows("b.jsonl", row.formatted("usage")), "sft", byDefault);
+        assertThat(data.refusals()).singleElement().asString().contains("column usage", "rename it to split");
+    }
+
+    @Test
     void aRunStopsIfMostRowsAreDroppedWithoutASettingThatSaysSo() throws IOException {
         String article = "{'text':'%s'}".formatted("x y z ".repeat(50_000));
         String articles = data.file("a.jsonl", "{'text':'Short.'}", article, article);

@@ -15,8 +15,8 @@ public enum WarningKind {
             "Columns or nested fields that are not read hold text, lists, or values that tell rows apart, such as a weight. Give one a role in `task.columns`, join several with a template such as `prompt: \"{body} {question}\"`, or select rows with SQL. Setting `task.columns` confirms that the others are not needed. In a `waggle.trl` script, move the value into the prompt with `dataset.map`, or remove the column."),
     UNREAD_IMAGES(
             "The model reads images, and the data have a column of them that has no role, so the model answers without seeing them. Add `prompt_images: COLUMN` to `task.columns`. Web addresses are not downloaded, so store the files or their paths."),
-    UNREAD_CLASSES(
-            "SFT would learn to write the column `text`, and not the class that another column gives it. Set `task.columns` to `{prompt: text, answer: COLUMN}` to learn the classes, or to `{text: text}` to learn the texts."),
+    AMBIGUOUS_COLUMN(
+            "A column without a role seems to hold the classes of the texts that SFT would learn to write, or to mark test rows that would be trained on. Name the columns to read in `task.columns`, or rename a column of marks to `split`."),
     UNREAD_MESSAGE_KEYS(
             "A key of a message, a content part or a template variable changes neither the tokens nor the loss mask. Move text into `content` and calls into `tool_calls`, mask a turn with `weight: 0`, or use a chat template that reads the key."),
     UNKNOWN_ROLES(
@@ -88,7 +88,7 @@ public enum WarningKind {
     UNUSED_TENSORS(
             "A weights file has tensors that the model does not use, such as another head or a vision encoder's adapter. They are neither loaded nor exported. If you need them, check that `config.json` belongs to these weights."),
     IGNORED_GENERATION_SETTINGS(
-            "The model's `generation_config.json` has settings that Waggle does not apply here, so its completions can differ from those of transformers. Add `stop_strings` to `stop`. Only inference applies `repetition_penalty` and suppressed tokens; the others have no equivalent. See [generation settings](../guides/models.md#generation-settings)."),
+            "The model's `generation_config.json` has settings that Waggle does not apply here, so its completions can differ from those of transformers. Only inference applies `stop_strings`, `repetition_penalty` and suppressed tokens; the others have no equivalent. See [generation settings](../guides/models.md#generation-settings)."),
     INCOMPLETE_CACHED_MODEL(
             "The Hugging Face cache may lack small files of the model, such as its chat template or stop tokens, and the Hub cannot be reached. Run the command in the message with network access."),
     CUSTOM_MODEL_CODE(
@@ -273,7 +273,7 @@ public enum WarningKind {
     /** The run would not do what was asked, and only the user knows the correction. */
     private static final Set<WarningKind> REFUSALS = EnumSet.of(
             UNREAD_IMAGES,
-            UNREAD_CLASSES,
+            AMBIGUOUS_COLUMN,
             MOST_ROWS_DROPPED,
             MISSING_CAPTIONS,
             UNAPPLIED_ATTENTION_MASK,

@@ -84,14 +84,13 @@ record AmbiguousFiles(Storage storage, Dataset settings, List<DataFile> files, L
                 && !SplitName.of(file.name()).isHeldOut();
     }
 
-    /**
-     * Whether a file in another format has the name of one that is read, or is what a published dataset was made from.
-     */
+    /** Whether a file in another format has the name of one that is read, or either is a published conversion. */
     static boolean isCopy(DataFile file, List<DataFile> read) {
         String stem = stem(file);
-        return read.stream()
-                .anyMatch(one ->
-                        stem(one).equals(stem) || SHARD.matcher(one.name()).find());
+        return SHARD.matcher(file.name()).find()
+                || read.stream()
+                        .anyMatch(one -> stem(one).equals(stem)
+                                || SHARD.matcher(one.name()).find());
     }
 
     /** Returns "sums" for sums.csv.gz, and for the parts that Spark writes into the folder sums.parquet. */

@@ -59,7 +59,7 @@ record FolderTables(DataFiles finder, String path, TableFolders tables) {
 
     private static String otherwise(String folder, String format) {
         return ("pass spark.read.format(\"%s\").load(\"%s\"), or set task: {type: table, name: TABLE}; to"
-                        + " read all files anyway, use a pattern that matches them, and allow table-read-as-files")
+                        + " train on all files anyway, use a pattern that matches them, and allow table-read-as-files")
                 .formatted(format, folder);
     }
 }

@@ -1,5 +1,6 @@
 package org.waggle.driver.dataset.source;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -70,7 +71,7 @@ public record UnreadFiles(Storage storage, Dataset settings) {
     /**
      * Refuses a folder whose rows are spread over several formats, for inference, which reads all files of one.
      *
-     * @throws RunException if a file in another format has the same columns, and is no copy
+     * @throws RunException if a file in another format shares a column with those that are read, and is no copy
      */
     public static void requireOneFormat(Storage storage, String path, DataFormat format) {
         Map<Boolean, List<DataFile>> byFormat = new DataFiles(storage, format)
@@ -78,13 +79,15 @@ public record UnreadFiles(Storage storage, Dataset settings) {
                         .filter(file ->
                                 file.status().getLen() > 0 && format(file).isPresent())
                         .collect(Collectors.partitioningBy(file -> format.fits(file.name())));
-        List<DataFile> read = byFormat.getOrDefault(true, List.of());
+        List<DataFile> read = byFormat.getOrDefault(true, List.of()).stream()
+                .filter(file -> file.use() != Use.NO_DATA)
+                .toList();
         for (DataFile other : byFormat.getOrDefault(false, List.of())) {
             if (!read.isEmpty()
                     && !AmbiguousFiles.isCopy(other, read)
-                    && columnNames(storage, other).equals(columnNames(storage, read.get(0)))) {
+                    && !Collections.disjoint(columnNames(storage, other), columnNames(storage, read.get(0)))) {
                 throw RunException.input(
-                        "Cannot read data %s: %s and %s have the same columns in different formats (give a pattern of files of one format)",
+                        "Cannot read data %s: %s and %s have rows in different formats (give a pattern of files of one format)",
                         path, read.get(0).name(), other.name());
             }
         }

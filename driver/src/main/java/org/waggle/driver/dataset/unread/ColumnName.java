@@ -25,6 +25,10 @@ public record ColumnName(List<String> words) {
     private static final Set<String> TIMES = set("time timestamp ts date datetime epoch at created updated modified");
 
     private static final Set<String> CLASSES = set("category class intent sentiment topic emotion tag label labels");
+    /** What has a type or a category of its own, apart from that of the text in it. */
+    private static final Set<String> CONTAINERS =
+            set("mime content file media source data dataset doc document license");
+
     private static final Set<String> PROMPTS = set("prompt question query problem instruction");
     private static final Set<String> SOURCES = set("original orig raw source");
     private static final Set<String> SOLUTIONS = set("solution solutions generation generations");
@@ -79,7 +83,7 @@ public record ColumnName(List<String> words) {
     /** Whether it is named like the class of a text. */
     public boolean isClass() {
         return CLASSES.contains(words.get(0))
-                || (words.size() > 1 && (CLASSES.contains(last()) || last().equals("type")));
+                || ((CLASSES.contains(last()) || last().equals("type")) && !hasAny(CONTAINERS));
     }
 
     boolean isSolution() {

@@ -5,11 +5,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.waggle.common.data.Split;
 import org.waggle.common.message.Term;
 import org.waggle.common.warning.Warning;
 import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.dataset.schema.ColumnPath;
 import org.waggle.driver.dataset.schema.Quote;
+import org.waggle.executor.prompt.task.HeldOut;
 import org.waggle.executor.prompt.task.RowTask;
 
 /**
@@ -28,22 +30,36 @@ public record UnreadColumns(RowTask settings, boolean imitates, Predicate<String
                         && !isReadElsewhere.test(column.getKey().replaceFirst("(?s)\\..*", "")))
                 .toList();
         return unread.stream()
-                .filter(column -> isClassOfText(ColumnName.of(leaf(column.getKey())), column.getValue()))
                 .filter(column -> column.getValue().varies() && !settings.hasTrainersColumns())
+                .flatMap(column -> ambiguity(column.getKey(), column.getValue()).stream())
                 .findFirst()
-                .map(column -> unreadClasses(column.getKey(), column.getValue()))
+                .map(WarningKind.AMBIGUOUS_COLUMN::of)
                 .or(() -> listed(unread));
     }
 
-    private Warning unreadClasses(String column, ColumnContent content) {
+    private Optional<String> ambiguity(String column, ColumnContent content) {
+        if (content.splits() == content.rows() && settings.heldOut() instanceof HeldOut.Marked) {
+            return Optional.of(
+                    "column %s has the names of splits, such as %s, but all its rows would be trained on (to hold them out, rename it to split; to train on all, use %s)"
+                            .formatted(
+                                    Quote.of(column),
+                                    content.sample(),
+                                    Term.SET.of("task.held-out=" + Split.HELD_OUT_SHARE)));
+        }
+        // A nested field describes where its document is from.
+        return column.equals(leaf(column)) && isClassOfText(ColumnName.of(column), content)
+                ? Optional.of(unreadClasses(column, content))
+                : Optional.empty();
+    }
+
+    private String unreadClasses(String column, ColumnContent content) {
         String text = settings.columns().getOrDefault(RowTask.TEXT, RowTask.TEXT);
-        return WarningKind.UNREAD_CLASSES.of(
-                "the model would learn to write the texts, and not their classes in column %s, such as %s (to learn the classes, use %s; to learn the texts, %s)"
-                        .formatted(
-                                Quote.of(column),
-                                content.sample(),
-                                Term.SET.of("task.columns.prompt=" + text, "task.columns.answer=" + column),
-                                Term.SET.of("task.columns.text=" + text)));
+        return "the model would learn to write the texts, and not their classes in column %s, such as %s (to learn the classes, use %s; to learn the texts, %s)"
+                .formatted(
+                        Quote.of(column),
+                        content.sample(),
+                        Term.SET.of("task.columns.prompt=" + text, "task.columns.answer=" + column),
+                        Term.SET.of("task.columns.text=" + text));
     }
 
     /** Beside a plain document, a category is more likely the answer to it than metadata. */

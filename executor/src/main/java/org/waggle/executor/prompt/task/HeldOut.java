@@ -44,7 +44,7 @@ public sealed interface HeldOut extends Component {
     }
 
     @Doc(
-            "Holds out the rows that a column named split, set or subset marks as validation rows, or else as test rows. Test rows are never"
+            "Holds out the rows that a column named split, set, subset, partition or fold marks as validation rows, or else as test rows. Test rows are never"
                     + " trained on. Without such rows, it is the share " + Split.HELD_OUT_SHARE + ".")
     record Marked() implements HeldOut {
         /** What is held out of rows without marks. */
@@ -62,7 +62,8 @@ public sealed interface HeldOut extends Component {
 
         @Override
         public boolean readsColumn(String name) {
-            return namesSplits(name) || name.equalsIgnoreCase("set") || name.equalsIgnoreCase("subset");
+            return namesSplits(name)
+                    || Stream.of("set", "subset", "partition", "fold").anyMatch(name::equalsIgnoreCase);
         }
     }
 
