@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.apache.spark.api.java.JavaSparkContext;
-import org.waggle.common.data.Records;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.failure.Secrets;
 import org.waggle.common.recipe.Recipe;
@@ -64,8 +63,7 @@ record TrainingCheck(RecipeOptions recipes, SparkOptions spark, Launcher.CheckOp
                     each -> placed(RunMemory.of(each, storage)));
         }
         Recipe fitted = room.fitted();
-        PlacedRun placed =
-                placed(RunMemory.of(Records.with(room.lengths().planned(), "engine", fitted.engine()), storage));
+        PlacedRun placed = room.placed();
         List<String> memory = new MemoryReport(placed).verdict(log);
         log.printWarnings();
         memory.forEach(log);
@@ -73,10 +71,10 @@ record TrainingCheck(RecipeOptions recipes, SparkOptions spark, Launcher.CheckOp
         printRedacted(fitted, log);
         System.out.print(Secrets.redact(resolution.decisions() + RunPlan.of(placed, storage)) + machines);
         // Last, so that a cluster's recipe and data can be validated on any machine.
-        requireMemory(placed);
         if (describesThisMachine()) {
             room.require();
         }
+        requireMemory(placed);
         StrictWarnings.require(read.warnings(), log.warnings());
     }
 

@@ -27,6 +27,18 @@ public record RowRoom(
                 : lengths.recipe();
     }
 
+    /** Returns the plan of the run's memory, which allows for its longest row. */
+    public PlacedRun placed() {
+        return hasLongRows() ? placed(lengths.longest()) : placement.apply(lengths.planned());
+    }
+
+    private PlacedRun placed(int tokens) {
+        Recipe planned = lengths.planned(tokens);
+        return placement
+                .apply(Records.with(planned, "engine", engine.apply(planned)))
+                .withLongestItem();
+    }
+
     /**
      * Refuses a run that lacks the memory for its longest rows, but would have it for shorter ones.
      *
@@ -62,10 +74,7 @@ public record RowRoom(
     }
 
     private Optional<MemoryCheck.Result> shortage(int tokens) {
-        Recipe planned = lengths.planned(tokens);
-        return new MemoryCheck(placement
-                        .apply(Records.with(planned, "engine", engine.apply(planned)))
-                        .withLongestItem())
+        return new MemoryCheck(placed(tokens))
                 .results().stream().filter(result -> !result.advice().isEmpty()).findFirst();
     }
 }
