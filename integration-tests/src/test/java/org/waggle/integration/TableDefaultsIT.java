@@ -1,6 +1,7 @@
 package org.waggle.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,12 +13,15 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.hadoop.conf.Configuration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.data.Seed;
+import org.waggle.common.storage.Storage;
 import org.waggle.driver.observe.metrics.MetricsLine;
+import org.waggle.driver.run.resolve.UnfinishedRun;
 import org.waggle.driver.table.TableModel;
 
 /** What a run does with a table if its recipe states no length, no limit and no rule for checkpoints. */
@@ -141,6 +145,9 @@ class TableDefaultsIT {
         assertThat(outcome.err()).contains("the model is unchanged, since phase grpo made no update");
         assertThat(run().root().resolve("report.html")).exists();
         assertThat(run().steps()).hasSize(6);
+        assertThatThrownBy(() -> UnfinishedRun.refuse(
+                        new Storage(new Configuration()), run().root().toString()))
+                .hasMessageContaining("the run failed without any update");
     }
 
     @Test

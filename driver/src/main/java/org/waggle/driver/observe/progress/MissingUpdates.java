@@ -17,6 +17,9 @@ import org.waggle.driver.observe.metrics.MetricsLine;
 
 /** Finds phases that were meant to train the model, but did not change it. */
 public final class MissingUpdates {
+    /** What the message of a run that {@link #require} has failed says. */
+    public static final String UNCHANGED = "the model is unchanged";
+
     private static final int CONCLUSIVE_STEPS = 5;
     private static final int CUT_OFF_STEPS = 10;
 
@@ -43,8 +46,10 @@ public final class MissingUpdates {
                         == run.phases().stream().filter(PhaseRecipe::trains).count();
         if (isUntrained && lines.size() >= CONCLUSIVE_STEPS && mustUpdate(run)) {
             throw RunException.input(
-                    "Cannot finish %s: the model is unchanged, since %s. The run's folder keeps its report and samples",
-                    run.name(), missing.stream().map(Warning::message).collect(Collectors.joining(", and ")));
+                    "Cannot finish %s: %s, since %s. The run's folder keeps its report and samples",
+                    run.name(),
+                    UNCHANGED,
+                    missing.stream().map(Warning::message).collect(Collectors.joining(", and ")));
         }
     }
 

@@ -6,6 +6,7 @@ import org.waggle.common.checkpoint.CheckpointStore;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.observe.progress.MissingUpdates;
 import org.waggle.driver.observe.status.RunCatalog;
 import org.waggle.driver.observe.status.RunState;
 import org.waggle.driver.observe.status.RunStatus;
@@ -18,7 +19,7 @@ public final class UnfinishedRun {
     /**
      * Checks the name of a model. A series passes, since it promotes only finished runs.
      *
-     * @throws RunException if it is a run that has checkpoints, but has not finished
+     * @throws RunException if it is a run that has checkpoints, but has not finished, or that made no update
      */
     public static void refuse(Storage storage, String name) {
         RunFolders folders = new RunFolders(storage);
@@ -29,6 +30,11 @@ public final class UnfinishedRun {
         // The state of a later release's run cannot be read, and reading its recipe says so.
         run.readPublicRecipe(storage);
         RunStatus status = new RunCatalog(storage, run.root()).runs().get(0);
+        if (status.state() == RunState.FAILED && status.message().contains(MissingUpdates.UNCHANGED)) {
+            throw RunException.input(
+                    "Cannot use %s as a model: the run failed without any update (use the model that it started from)",
+                    name);
+        }
         CheckpointStore store = new CheckpointStore(storage, run.checkpoints());
         int steps = status.progress().steps();
         boolean hasLastStep =
