@@ -21,7 +21,7 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "tokenize",
         description = {
-            "Tokenizes texts and conversations as in training, without Spark.",
+            "Tokenizes texts and conversations as transformers does, without Spark.",
             "Reads JSON lines from standard input, with either text or messages and other",
             "chat template variables, such as tools and add_generation_prompt. Prints",
             "{\"text\": …, \"ids\": […]} for each line."

@@ -39,10 +39,17 @@ record ColumnSummary(RowTask settings, RequiredColumns required, Schema schema) 
                         .formatted(
                                 OneLine.of(column.getKey()),
                                 column.getValue().isEmpty()
-                                        ? (passedOn.contains(column.getKey()) ? "passed to the reward" : "unused")
+                                        ? withoutRole(column.getKey(), passedOn)
                                         : String.join(", ", column.getValue())))
                 .collect(Collectors.joining(", "));
         return List.of("format: " + content.format(settings, schema), "columns: " + columns);
+    }
+
+    private String withoutRole(String column, Set<String> passedOn) {
+        if (passedOn.contains(column)) {
+            return "passed to the reward";
+        }
+        return settings.heldOut().readsColumn(column) ? "may mark held-out rows" : "unused";
     }
 
     private List<String> paths(String name) {
