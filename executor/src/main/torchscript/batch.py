@@ -8,7 +8,7 @@ from torch import Tensor
 from attention import PackedBatch
 from cached import Cache
 from image_rows import embeddable_ids, multimodal_angles
-from tape import Net
+from tape import Net, setting
 
 
 class Shared(NamedTuple):
@@ -25,6 +25,7 @@ class Batch(NamedTuple):
     types: Tensor  # [T]: an encoder's token type ids; 0 in a decoder
     cos: List[Tensor]  # one for each RoPE table; see rotary_angles()
     sin: List[Tensor]
+    query_scales: Optional[Tensor]  # see query_scales()
     matrices: Dict[int, Tensor]  # rotation_matrices() by table, filled on first use where libtorch decodes
     packed: Optional[PackedBatch]  # in training and scoring
     cache: Optional[Cache]  # in decoding
@@ -40,13 +41,15 @@ def packed_batch(net: Net, frequencies: Tensor, packed: PackedBatch, types: Tens
     cos, sin = rotary_tables(net, frequencies, packed.positions)
     types = types.to(device=frequencies.device, non_blocking=True)
     none: Dict[int, Tensor] = {}
-    return Batch(embeddable_ids(packed.ids, net), packed.positions, types, cos, sin, none, packed, None, nothing_shared())
+    ids, scales = embeddable_ids(packed.ids, net), query_scales(net, packed.positions)
+    return Batch(ids, packed.positions, types, cos, sin, scales, none, packed, None, nothing_shared())
 
 
 def cached_batch(net: Net, frequencies: Tensor, ids: Tensor, positions: Tensor, cache: Cache) -> Batch:
     cos, sin = rotary_tables(net, frequencies, positions)
     none: Dict[int, Tensor] = {}
-    return Batch(embeddable_ids(ids, net), positions, torch.zeros_like(ids), cos, sin, none, None, cache, nothing_shared())
+    types, scales = torch.zeros_like(ids), query_scales(net, positions)
+    return Batch(embeddable_ids(ids, net), positions, types, cos, sin, scales, none, None, cache, nothing_shared())
 
 
 def packed_rows(batch: Batch) -> PackedBatch:
@@ -68,3 +71,12 @@ def rotary_tables(net: Net, frequencies: Tensor, positions: Tensor) -> Tuple[Lis
         sines.append(sin)
         start += int(size)
     return cosines, sines
+
+
+def query_scales(net: Net, positions: Tensor) -> Optional[Tensor]:
+    """The factors [T, 1, 1] of the queries in self_attention(), if the model has any; see LlamaVariant.QueryScaling."""
+    if "queries.beta" not in net.settings:
+        return None
+    # In float64, so that every instruction set gives the same float32.
+    steps = torch.floor_divide(positions, int(setting(net, "queries.positions"))).double()
+    return (torch.log1p(steps) * setting(net, "queries.beta") + 1).float().view(-1, 1, 1)

@@ -1,7 +1,7 @@
 """From the projected queries, keys and values [T, (Q + 2 K) D] to the heads that attention reads, and the gradient of that.
 
 Query and key heads get their norms, if the module has q_norm and k_norm, and then the layer's RoPE. Both are computed in
-float32 and rounded once.
+float32 and rounded once. Queries are then multiplied by the batch's query_scales, if it has any.
 """
 
 from typing import List
@@ -35,6 +35,13 @@ def write_rotated(out: Tensor, x: Tensor, net: Net, i: int, batch: Batch, back: 
         write_rotation(out, x, batch.cos[table], batch.sin[table], back)
 
 
+def scale_queries(x: Tensor, how: Attention, batch: Batch) -> None:
+    """Scales the queries among heads [T, n, D], or their gradients, in place."""
+    scales = batch.query_scales
+    if scales is not None:
+        x[:, : how.heads].mul_(scales)
+
+
 def with_norms(qk: Tensor, net: Net, query_norm: str, how: Attention, offset: float) -> Tensor:
     """Queries and keys [T, Q + K, D] after their norms, given the weight of the queries'."""
     out = qk.new_empty(qk.size(), dtype=torch.float32)
@@ -48,6 +55,7 @@ def decoded_heads(qkv: Tensor, net: Net, module: str, i: int, batch: Batch, offs
     out = (qkv if net.results is None else qkv.clone()).view(qkv.size(0), count + how.kv_heads, -1)
     qk = out[:, :count]
     write_rotated(qk, with_norms(qk, net, name, how, offset) if name in net.weights else qk, net, i, batch, False)
+    scale_queries(out, how, batch)
     return out
 
 
@@ -57,6 +65,7 @@ def rotated_heads(qkv: Tensor, net: Net, module: str, i: int, batch: Batch, offs
     out, count = x.new_empty(x.size(), dtype=packed_dtype(x, net, i, packed_rows(batch))), how.heads + how.kv_heads
     qk = x[:, :count]
     write_rotated(out[:, :count], with_norms(qk, net, name, how, offset) if has(net, name) else qk, net, i, batch, False)
+    scale_queries(out, how, batch)
     out[:, count:].copy_(x[:, count:])
     return interrupt(net, "heads", name if has(net, name) else "", qkv, out, float(i), None, [torch.tensor([offset])], False)
 
@@ -69,6 +78,7 @@ def rotated_heads_backward(use: Use, dy: Tensor, net: Net, batch: Batch, trained
     dx[:, count:].copy_(dy[:, count:])
     dqk = dx[:, :count] if use.name == "" else dy.new_empty(dy[:, :count].size())
     write_rotated(dqk, dy[:, :count], net, i, batch, True)
+    scale_queries(dqk, how, batch)
     if use.name != "":
         targets, dparts, parts = [own[:, :count].split([how.heads, how.kv_heads], 1) for own in [dx, dqk, x]]
         for j, name in enumerate(norm_names(use.name)):

@@ -77,6 +77,13 @@ KEYS_AS_VALUES = dict(attention_k_eq_v=True, num_global_key_value_heads=1, use_b
 GEMMA4_EXPERTS = dict(enable_moe_block=True, num_experts=6, top_k_experts=2, moe_intermediate_size=24)
 GEMMA4_VISION = dict(**VISION, num_hidden_layers=1, num_attention_heads=2, num_key_value_heads=2, head_dim=8)
 GEMMA4_VISION |= dict(position_embedding_size=8, use_clipped_linears=True)
+GRANITE4 = dict(layer_types=["attention"] * 4, num_local_experts=0, num_experts_per_tok=0, mamba_n_heads=4)
+MULTIPLIERS = dict(embedding_multiplier=3.0, residual_multiplier=0.6, attention_multiplier=0.15, logits_scaling=2.0)
+# Short enough for greedy decoding to reach a second and a third scale of the queries.
+SCALED_QUERIES = YARN | dict(rope_theta=5000.0, factor=32.0, original_max_position_embeddings=8, mscale=1.0, mscale_all_dim=1.0)
+SCALED_QUERIES |= dict(llama_4_scaling_beta=0.2)
+MINISTRAL3 = dict(**SIZE, **IDS, num_key_value_heads=2, head_dim=32, rope_parameters=SCALED_QUERIES)
+PIXTRAL = dict(**VISION, model_type="pixtral", num_hidden_layers=1, num_attention_heads=2, image_size=8)
 
 DECODERS = {
     "llama": Variant("llama", LLAMA, [dict(rope_theta=10000.0)], vocabularies.llama),
@@ -127,14 +134,7 @@ DECODERS = {
     "smollm3": Variant("smollm3", dict(**LLAMA, no_rope_layers=[1, 1, 0, 1]), [dict(no_rope_layers=[1, 1, 1, 1])]),
     "granite": Variant(
         "granite",
-        dict(
-            **LLAMA,
-            tie_word_embeddings=True,
-            embedding_multiplier=3.0,
-            residual_multiplier=0.6,
-            attention_multiplier=0.15,
-            logits_scaling=2.0,
-        ),
+        dict(**LLAMA, **MULTIPLIERS, tie_word_embeddings=True),
         [
             dict(embedding_multiplier=1.0),
             dict(residual_multiplier=1.0),
@@ -246,6 +246,35 @@ DECODERS = {
         GEMMA4 | KEYS_AS_VALUES | dict(num_hidden_layers=2),
         vision=dict(patch_size=2, mm_embed_dim=8, mm_posemb_size=4, output_proj_dims=8),
     ),
+    "granite4": Variant(
+        "granitemoehybrid",
+        dict(
+            **LLAMA,
+            **GRANITE4,
+            **MULTIPLIERS,
+            shared_intermediate_size=HIDDEN + 32,
+            position_embedding_type="rope",
+            tie_word_embeddings=True,
+        ),
+        [dict(position_embedding_type="nope"), *({key: 1.0} for key in MULTIPLIERS)],
+    ),
+    "granite4-defaults": Variant(
+        "granitemoehybrid", SIZE | GRANITE4 | dict(attention_bias=True, attention_multiplier=0.2), minimal=True
+    ),
+    "ministral3": Variant(
+        "ministral3",
+        MINISTRAL3,
+        [dict(rope_parameters=SCALED_QUERIES | change) for change in (dict(llama_4_scaling_beta=0.0), dict(mscale=2.0))],
+    ),
+    "ministral3-defaults": Variant("ministral3", SIZE | dict(num_hidden_layers=2, num_attention_heads=8), minimal=True),
+    "ministral3-multimodal": Variant(
+        "mistral3", MINISTRAL3 | dict(model_type="ministral3", num_hidden_layers=2), vision=PIXTRAL
+    ),
+    "mistral-small3": Variant(
+        "mistral3",
+        LLAMA | dict(model_type="mistral", num_hidden_layers=2, head_dim=32, sliding_window=None, tie_word_embeddings=False),
+        vision=PIXTRAL,
+    ),
     "gemma4-defaults": Variant("gemma4_text", SIZE | dict(num_hidden_layers=2, vocab_size_per_layer_input=512), minimal=True),
     "qwen3.5-defaults": Variant("qwen3_5_text", SIZE | dict(linear_num_key_heads=1, linear_num_value_heads=2), minimal=True),
     "gemma2-defaults": Variant("gemma2", SIZE | dict(num_hidden_layers=2), minimal=True),
@@ -268,6 +297,7 @@ CLASSIFIERS = {
             rope_scaling=YARN | dict(beta_fast=4, beta_slow=0.5, mscale=2.0, mscale_all_dim=0.5, truncate=False),
         ),
     ),
+    "ministral3-classifier": Variant("ministral3", MINISTRAL3 | dict(sliding_window=WINDOW), [WIDER]),
     "qwen3.5-classifier": Variant(
         "qwen3_5_text",
         QWEN35_SHALLOW | dict(attention_bias=True, linear_conv_kernel_dim=2, linear_num_key_heads=4, rope_scaling=YARN),

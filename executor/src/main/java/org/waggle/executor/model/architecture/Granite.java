@@ -12,6 +12,10 @@ final class Granite extends LlamaFamily {
 
     @Override
     Multipliers multipliers(ConfigNode config, int headSize) {
+        return multipliersOf(config);
+    }
+
+    static Multipliers multipliersOf(ConfigNode config) {
         return new Multipliers(
                 factor(config, "embedding_multiplier"),
                 factor(config, "attention_multiplier"),

@@ -12,6 +12,8 @@ import org.waggle.common.architecture.RotaryEmbedding;
 import org.waggle.common.architecture.SlidingWindows;
 import org.waggle.common.storage.Json;
 import org.waggle.executor.model.architecture.LlamaVariant.Multipliers;
+import org.waggle.executor.model.architecture.LlamaVariant.Names;
+import org.waggle.executor.model.architecture.LlamaVariant.QueryScaling;
 
 /**
  * A decoder family whose layers are Llama's, apart from weight names, attention masks, RoPE tables or constants.
@@ -55,11 +57,15 @@ abstract class LlamaFamily extends Family {
                 .map(window -> window < positions ? window : 0)
                 .toList();
         LlamaVariant variant = new LlamaVariant(
-                windows, layersWithoutRope(config, layers), multipliers(config, headSize), fusesProjections());
+                windows,
+                layersWithoutRope(config, layers),
+                multipliers(config, headSize),
+                queryScaling(config),
+                names());
         return new LlamaConfig(
                 config.integer("vocab_size"),
                 hidden,
-                config.integer("intermediate_size"),
+                intermediate(config),
                 layers,
                 heads,
                 config.integer(KEY_VALUE_HEADS, heads),
@@ -103,8 +109,16 @@ abstract class LlamaFamily extends Family {
         return Multipliers.llama(headSize);
     }
 
-    boolean fusesProjections() {
-        return false;
+    int intermediate(ConfigNode config) {
+        return config.integer("intermediate_size");
+    }
+
+    QueryScaling queryScaling(ConfigNode config) {
+        return QueryScaling.NONE;
+    }
+
+    Names names() {
+        return Names.LLAMA;
     }
 
     /**

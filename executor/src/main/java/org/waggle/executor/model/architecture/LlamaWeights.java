@@ -7,12 +7,17 @@ import org.waggle.common.architecture.Block;
 import org.waggle.common.architecture.Head;
 import org.waggle.common.architecture.Network;
 import org.waggle.executor.model.architecture.LlamaVariant.Multipliers;
+import org.waggle.executor.model.architecture.LlamaVariant.Names;
+import org.waggle.executor.model.architecture.LlamaVariant.QueryScaling;
 
 /**
  * Declares the network of a Llama-like decoder for llama.py. Stored optimizer states fix the order of its weights,
  * which differs between a language model and the text model of a multimodal family.
  */
 record LlamaWeights(LlamaConfig config) {
+    private static final String GRANITE4_INPUT = "shared_mlp.input_linear";
+    private static final String GRANITE4_OUTPUT = "shared_mlp.output_linear";
+
     private record Linear(String module, int inputs, int outputs) {}
 
     /** Linear layers that read the same input, and the optional parameter that gives them biases. */
@@ -37,9 +42,11 @@ record LlamaWeights(LlamaConfig config) {
                 .setting("eps", config.normEpsilon())
                 .setting("embedding_scale", multipliers.embedding())
                 .setting("residual_scale", multipliers.residual());
-        if (variant.fusedProjections()) {
-            network.alias("qkv_proj", "q_proj+k_proj+v_proj").alias("gate_up_proj", "gate_proj+up_proj");
+        QueryScaling scaling = variant.queryScaling();
+        if (scaling.beta() != 0) {
+            network.outer().setting("queries.beta", scaling.beta()).setting("queries.positions", scaling.positions());
         }
+        alias(network);
         float[] frequencies = config.rotary().inverseFrequencies(config.headSize());
         for (int i = 0; i < config.layers(); i++) {
             Block.Builder layer = network.layer("model.layers." + i + ".")
@@ -51,6 +58,14 @@ record LlamaWeights(LlamaConfig config) {
             weights.accept(layer);
         }
         return network;
+    }
+
+    private void alias(Network.Builder network) {
+        if (config.variant().names() == Names.PHI3) {
+            network.alias("qkv_proj", "q_proj+k_proj+v_proj").alias("gate_up_proj", "gate_proj+up_proj");
+        } else if (config.variant().names() == Names.GRANITE4) {
+            network.alias(GRANITE4_INPUT, "mlp.gate_proj+up_proj").alias(GRANITE4_OUTPUT, "mlp.down_proj");
+        }
     }
 
     private Network build(Network.Builder network) {
@@ -126,7 +141,7 @@ record LlamaWeights(LlamaConfig config) {
         int keys = attention().keyWidth();
         return new Projections(
                 OptionalParameter.QUERY_KEY_VALUE_BIAS,
-                config.variant().fusedProjections()
+                config.variant().names() == Names.PHI3
                         ? List.of(new Linear("self_attn.qkv_proj", hidden, queries + 2 * keys))
                         : List.of(
                                 new Linear("self_attn.q_proj", hidden, queries),
@@ -142,16 +157,17 @@ record LlamaWeights(LlamaConfig config) {
     private Projections gateAndUp() {
         int hidden = config.hidden();
         int width = config.intermediate();
-        return new Projections(
-                OptionalParameter.GATE_UP_BIAS,
-                config.variant().fusedProjections()
-                        ? List.of(new Linear("mlp.gate_up_proj", hidden, 2 * width))
-                        : List.of(
-                                new Linear("mlp.gate_proj", hidden, width), new Linear("mlp.up_proj", hidden, width)));
+        List<Linear> parts = switch (config.variant().names()) {
+            case LLAMA -> List.of(new Linear("mlp.gate_proj", hidden, width), new Linear("mlp.up_proj", hidden, width));
+            case PHI3 -> List.of(new Linear("mlp.gate_up_proj", hidden, 2 * width));
+            case GRANITE4 -> List.of(new Linear(GRANITE4_INPUT, hidden, 2 * width));
+        };
+        return new Projections(OptionalParameter.GATE_UP_BIAS, parts);
     }
 
     private Projections down() {
-        Linear down = new Linear("mlp.down_proj", config.intermediate(), config.hidden());
+        String module = config.variant().names() == Names.GRANITE4 ? GRANITE4_OUTPUT : "mlp.down_proj";
+        Linear down = new Linear(module, config.intermediate(), config.hidden());
         return new Projections(OptionalParameter.DOWN_BIAS, List.of(down));
     }
 }

@@ -8,6 +8,7 @@ import org.waggle.common.architecture.ConfigNode;
 import org.waggle.common.architecture.RopeConfig;
 import org.waggle.common.architecture.RotaryEmbedding;
 import org.waggle.common.architecture.SlidingWindows;
+import org.waggle.executor.model.architecture.LlamaVariant.Names;
 
 /**
  * Phi-3, Phi-3.5 and Phi-4 (arXiv:2404.14219): fused projections, and optionally a window, partial RoPE and LongRoPE.
@@ -33,7 +34,7 @@ final class Phi3 extends LlamaFamily {
     }
 
     @Override
-    boolean fusesProjections() {
-        return true;
+    Names names() {
+        return Names.PHI3;
     }
 }

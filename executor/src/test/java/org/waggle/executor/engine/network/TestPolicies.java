@@ -34,7 +34,7 @@ public final class TestPolicies {
 
     public static final NetworkShape EVERYTHING = EVERYTHING_CONFIG.shape();
 
-    /** A small decoder with windows, a layer without RoPE, partial YaRN, multipliers and fused projections. */
+    /** A small decoder with windows, a layer without RoPE, partial YaRN, multipliers, scaled queries and fusions. */
     public static final NetworkShape VARIANT = new LlamaConfig(
                     37,
                     32,
@@ -49,7 +49,11 @@ public final class TestPolicies {
                     false,
                     Set.of(),
                     new LlamaVariant(
-                            List.of(3, 0, 9), Set.of(1), new LlamaVariant.Multipliers(3, 0.15, 0.6, 0.5), true))
+                            List.of(3, 0, 9),
+                            Set.of(1),
+                            new LlamaVariant.Multipliers(3, 0.15, 0.6, 0.5),
+                            new LlamaVariant.QueryScaling(0.5, 4),
+                            LlamaVariant.Names.PHI3))
             .shape();
 
     private TestPolicies() {}

@@ -75,6 +75,9 @@ class LlamaFamilyTest {
             phi3    | 'partial_rotary_factor': 0.75 | partial_rotary_factor: 3 (must be even
             phi3    | 'rope_scaling': {'type': 'longrope', 'short_factor': [1]} | short_factor: 1 values (must be 2)
             granite | 'logits_scaling': 0 | logits_scaling is 0 (must be > 0)
+            granitemoehybrid | 'num_local_experts': 0, 'layer_types': ['attention'] | attention for each of the 4 layers
+            ministral3 | 'rope_parameters': {'rope_type': 'default'} | llama_4_scaling_beta is missing
+            ministral3 | 'rope_parameters': {'llama_4_scaling_beta': -1} | llama_4_scaling_beta is -1 (must be >= 0)
             """)
     void aSettingThatCannotBeComputedIsNamed(String type, String keys, String message) {
         assertThatThrownBy(() -> ModelConfig.read(json(type, keys), "config.json"))

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -41,7 +42,7 @@ class SupportedModelsTest {
 
     /**
      * The sizes of gemma-2-2b, gemma-3-1b, gpt-oss-20b, OLMo-2-1124-7B, Qwen3-30B-A3B, Qwen3.5-35B-A3B, LFM2-350M,
-     * Olmo-3-7B and GPT-NeoX-20B, and transformers' parameter counts.
+     * Olmo-3-7B, GPT-NeoX-20B, granite-4.0-350m and Ministral-3-3B's text model, and transformers' parameter counts.
      */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -57,9 +58,16 @@ class SupportedModelsTest {
                 full_attn_idxs: [2, 5, 8, 10, 12, 14]
             olmo3 | 7298011136 | vocab_size: 100278
             gpt_neox | 20554567680 | hidden_act: "gelu_fast", rope_scaling: null
+            granitemoehybrid | 352379904 | vocab_size: 100352, hidden_size: 1024, shared_intermediate_size: 2048, \
+                num_attention_heads: 16, num_key_value_heads: 4, num_local_experts: 0, tie_word_embeddings: true, \
+                num_hidden_layers: 28, layer_types: [28 x "attention"]
+            mistral3 | 3429006336 | text_config: {model_type: "ministral3", vocab_size: 131072, hidden_size: 3072, \
+                intermediate_size: 9216, num_hidden_layers: 26, num_attention_heads: 32}
             """)
     void absentSizesHaveTheDefaultsOfTransformers(String type, long parameters, String keys) {
-        assertThat(read(type, keys).layout().size()).isEqualTo(parameters);
+        String attention = String.join(", ", Collections.nCopies(28, "\"attention\""));
+
+        assertThat(read(type, keys.replace("28 x \"attention\"", attention)).layout().size()).isEqualTo(parameters);
     }
 
     @ParameterizedTest
@@ -87,6 +95,11 @@ class SupportedModelsTest {
             olmo3 | rope_parameters: {rope_type: "yarn"} | rope_parameters is {"rope_type":"yarn"} (must be nested
             gpt_neox | num_attention_heads: 7 | num_attention_heads is 7 (must be a divisor of hidden_size, 6144)
             gpt_neox | rope_scaling: {type: "dynamic", factor: 2} | unsupported rope type: dynamic
+            granitemoehybrid | layer_types: ["attention", "mamba"] | Granite 4.0 with Mamba layers is unsupported (use a
+            granitemoehybrid | layer_types: ["linear_attention"] | Granite 4.0 with Mamba layers is unsupported
+            granitemoehybrid | num_local_experts: 0 | Granite 4.0 with Mamba layers is unsupported
+            granitemoehybrid | layer_types: ["attention"] | Granite 4.0 with experts is unsupported
+            mistral3 | text_config: {model_type: "mistral4"} | unsupported model_type: mistral4 (supported: mistral, mini
             """)
     void aSettingThatIsNotImplementedIsRefusedByName(String type, String keys, String message) {
         assertThatThrownBy(() -> read(type, keys))
