@@ -102,6 +102,15 @@ def test_batched_experts_stay_within_the_plan(counting, options, tokens):
         checked(sizes(setup, workload, [(tokens // 2, [tokens // 4] * 2)], slots=tokens // 32))
 
 
+@pytest.mark.parametrize("options", [{"lora": 16, "quantization": "nf4"}, {"checkpointing": False}], ids=str)
+def test_latent_attention_stays_within_the_plan(counting, options):
+    # One dense layer and one with experts.
+    setup = Setup("glm-4.7-flash", layers=2, micro_batch_tokens=8192, head_chunk_tokens=16, **options)
+
+    with setup.open(counting) as workload:
+        checked(sizes(setup, workload, [(4096, [2048, 2048])], slots=4))
+
+
 def test_a_70b_base_in_nf4_streams_through_24_gb(counting):
     setup = Setup("llama3-70b", layers=5, lora=16, quantization="nf4", offload="base")
 

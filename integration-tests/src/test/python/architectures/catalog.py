@@ -84,6 +84,8 @@ SCALED_QUERIES = YARN | dict(rope_theta=5000.0, factor=32.0, original_max_positi
 SCALED_QUERIES |= dict(llama_4_scaling_beta=0.2)
 MINISTRAL3 = dict(**SIZE, **IDS, num_key_value_heads=2, head_dim=32, rope_parameters=SCALED_QUERIES)
 PIXTRAL = dict(**VISION, model_type="pixtral", num_hidden_layers=1, num_attention_heads=2, image_size=8)
+GLM = dict(**SIZE, **IDS, num_key_value_heads=4, q_lora_rank=24, kv_lora_rank=16, moe_intermediate_size=32, n_routed_experts=6)
+LATENT_HEADS = dict(qk_nope_head_dim=24, qk_rope_head_dim=8, v_head_dim=32)
 
 DECODERS = {
     "llama": Variant("llama", LLAMA, [dict(rope_theta=10000.0)], vocabularies.llama),
@@ -266,14 +268,30 @@ DECODERS = {
         MINISTRAL3,
         [dict(rope_parameters=SCALED_QUERIES | change) for change in (dict(llama_4_scaling_beta=0.0), dict(mscale=2.0))],
     ),
-    "ministral3-defaults": Variant("ministral3", SIZE | dict(num_hidden_layers=2, num_attention_heads=8), minimal=True),
-    "ministral3-multimodal": Variant(
-        "mistral3", MINISTRAL3 | dict(model_type="ministral3", num_hidden_layers=2), vision=PIXTRAL
-    ),
+    "ministral3-defaults": Variant("ministral3", SIZE | IDS | dict(num_hidden_layers=2, num_attention_heads=8), minimal=True),
+    "ministral3-multimodal": Variant("mistral3", MINISTRAL3 | dict(model_type="ministral3", num_hidden_layers=2), vision=PIXTRAL),
     "mistral-small3": Variant(
         "mistral3",
         LLAMA | dict(model_type="mistral", num_hidden_layers=2, head_dim=32, sliding_window=None, tie_word_embeddings=False),
         vision=PIXTRAL,
+    ),
+    # The latent norms keep their own epsilon, which shows only beside a large one.
+    "glm4-moe-lite": Variant(
+        "glm4_moe_lite",
+        dict(**GLM, **LATENT_HEADS, num_experts_per_tok=2, rope_theta=5000.0, rms_norm_eps=1e-2),
+        [
+            dict(rope_interleave=False),
+            dict(rope_theta=500.0),
+            dict(norm_topk_prob=False),
+            dict(routed_scaling_factor=1.0),
+            dict(num_experts_per_tok=3),
+        ],
+        old_style=True,
+    ),
+    "glm4-moe-lite-defaults": Variant(
+        "glm4_moe_lite",
+        GLM | dict(num_hidden_layers=2, mlp_layer_types=["sparse", "dense"], attention_bias=True, n_shared_experts=2),
+        minimal=True,
     ),
     "gemma4-defaults": Variant("gemma4_text", SIZE | dict(num_hidden_layers=2, vocab_size_per_layer_input=512), minimal=True),
     "qwen3.5-defaults": Variant("qwen3_5_text", SIZE | dict(linear_num_key_heads=1, linear_num_value_heads=2), minimal=True),

@@ -104,7 +104,7 @@ def generate(name: str, folder: Path) -> None:
 
 
 def _save_gradients(model: PreTrainedModel, variant: Variant, file: Path) -> None:
-    constants = {name: scalar.zero_() for name, scalar in _layer_scalars(model).items()}
+    constants = {name: scalar.zero_() for name, scalar in (_layer_scalars(model) | _routing_biases(model)).items()}
     if variant.vision:
         save_file(constants | {name: value.grad for name, value in model.named_parameters() if value.grad is not None}, file)
         return
@@ -116,6 +116,10 @@ def _save_gradients(model: PreTrainedModel, variant: Variant, file: Path) -> Non
 def _layer_scalars(model: PreTrainedModel) -> dict[str, torch.Tensor]:
     """Returns the factors of Gemma 4's layers, which are stored with the weights but are not trained."""
     return {name: buffer for name, buffer in model.named_buffers() if name.endswith("layer_scalar") and "vision" not in name}
+
+
+def _routing_biases(model: PreTrainedModel) -> dict[str, torch.Tensor]:
+    return {name: buffer for name, buffer in model.named_buffers() if name.endswith("e_score_correction_bias")}
 
 
 def _auto_class(name: str) -> type:
@@ -141,6 +145,9 @@ def _randomized(model: PreTrainedModel) -> PreTrainedModel:
         # Gemma 4 does not scale its attention scores, and leaves that to the weights of its norms.
         weight = model.get_parameter(name.replace("layer_scalar", "self_attn.q_norm.weight"))
         weight.data *= len(weight) ** -0.5
+    for bias in _routing_biases(model).values():
+        # As in GLM's published models, bfloat16 would round the differences away.
+        bias.normal_(34, 0.1)
     return model
 
 

@@ -24,6 +24,7 @@ WEIGHTS = "adapter_model.safetensors"
 TEXT_LAYERS = r".*(language|text)_model.*_proj(_.+)?"
 TARGETS = {"qwen3-moe": ["q_proj", "v_proj"]} | {name: TEXT_LAYERS for name, variant in DECODERS.items() if variant.vision}
 TARGETS |= dict.fromkeys(("gemma4-multimodal", "gemma4-unified-multimodal"), r".*language_model.*(proj|projection|input_gate)")
+TARGETS["glm4-moe-lite"] = ["q_a_proj", "q_b_proj", "kv_a_proj_with_mqa", "kv_b_proj", "o_proj"]
 
 pytestmark = pytest.mark.filterwarnings("ignore:fan_in_fan_out")
 

@@ -206,6 +206,11 @@ public record Block(
             return add(name, Role.BUFFER, extents);
         }
 
+        /** As {@link #buffer}, for a vector of which only the differences count; see {@link Role#ROUTING_BIAS}. */
+        public Builder routingBias(String name, int experts) {
+            return add(name, Role.ROUTING_BIAS, experts);
+        }
+
         /** Sets the layer's attention, which the script functions {@code heads} and {@code attend} use. */
         public Builder attention(Attention ofLayer) {
             attention = ofLayer;

@@ -37,7 +37,13 @@ public record Weight(String name, List<Integer> shape, Role role) implements Ser
          * As {@link #STACKED_LINEAR}, but used as {@link #TRANSPOSED_LINEAR}. Transformers reads such matrices and
          * their biases only as stacks, so they are also written that way.
          */
-        STACKED_TRANSPOSED_LINEAR
+        STACKED_TRANSPOSED_LINEAR,
+        /**
+         * A {@link #BUFFER} that is added to the scores of experts only to choose among them. It is read minus its
+         * median, which changes no choice: published values lie so close together, and so far from 0, that bfloat16
+         * would round their differences away.
+         */
+        ROUTING_BIAS
     }
 
     public Weight {

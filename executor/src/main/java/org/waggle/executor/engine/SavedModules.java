@@ -38,7 +38,8 @@ public final class SavedModules {
      */
     public List<Parameter> copied() {
         List<Parameter> own = parameters.stream()
-                .filter(parameter -> parameter.role() != Role.BUFFER && !parameter.isValueHead())
+                .filter(parameter -> parameter.role() != Role.BUFFER && parameter.role() != Role.ROUTING_BIAS)
+                .filter(parameter -> !parameter.isValueHead())
                 .filter(parameter -> isSelected(nameOfCopy(parameter))
                         || (sharedCopy().isPresent() && parameter.equals(tied.orElseThrow())))
                 .toList();

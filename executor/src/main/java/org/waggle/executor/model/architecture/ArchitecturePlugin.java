@@ -35,7 +35,7 @@ public final class ArchitecturePlugin implements Plugin {
         all.addAll(List.of(new Qwen25Vl(), new Qwen3Vl(), Qwen35Vl.DENSE, Qwen35Vl.MOE, new Gemma3Vl()));
         all.addAll(List.of(new Qwen35Moe(), new Lfm2(), new Olmo3(), new GptNeoX()));
         Stream.of(Gemma4.values()).forEach(text -> all.addAll(List.of(text, text.multimodal())));
-        all.addAll(List.of(new Granite4(), new Ministral3(), new Mistral3()));
+        all.addAll(List.of(new Granite4(), new Ministral3(), new Mistral3(), new Glm4MoeLite()));
         return all;
     }
 

@@ -29,7 +29,7 @@ final class GptOss extends Family {
                 config.size("num_key_value_heads", 8),
                 config.size("head_dim", 64));
         String countKey = config.has("num_experts") ? "num_experts" : "num_local_experts";
-        Experts experts = Experts.of(config, countKey, 128, config.size("intermediate_size", 2880));
+        Experts experts = Experts.of(config, countKey, new Experts(128, 4, config.size("intermediate_size", 2880)));
         RotaryEmbedding rotary = RopeConfig.read(config, 150_000);
         DecoderModules modules = new DecoderModules(config, hidden);
         Network.Builder network = modules.network(

@@ -29,7 +29,7 @@ final class Qwen35Moe extends Family {
         stored.require("mlp_only_layers", "[]");
         ConfigNode config = withDefaults(stored);
         DecoderModules modules = new DecoderModules(config, config.size("hidden_size"));
-        Experts experts = Experts.of(config, "num_experts", 256, 512);
+        Experts experts = Experts.of(config, "num_experts", new Experts(256, 8, 512));
         Script script = DecoderModules.script("qwen3_5_moe.py", "qwen3_5.py", "qwen3_moe.py");
         Network.Builder network = Qwen35.network(modules, script, layer -> declareMixture(layer, modules, experts));
         network.outer().setting("normalize_shares", 1);

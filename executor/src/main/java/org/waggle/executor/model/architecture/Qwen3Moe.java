@@ -42,7 +42,7 @@ final class Qwen3Moe extends Family {
                     .rmsNorm("input_layernorm", hidden)
                     .rmsNorm("post_attention_layernorm", hidden);
             if (isSparse(config, i)) {
-                Experts experts = Experts.of(config, expertsKey(config), DEFAULT_EXPERTS, 768);
+                Experts experts = Experts.of(config, expertsKey(config), new Experts(DEFAULT_EXPERTS, 8, 768));
                 experts.declareRouter(layer, hidden);
                 experts.declare(layer, modules);
             } else {

@@ -24,7 +24,7 @@ import org.waggle.executor.engine.ParameterLayout.Parameter;
 public record LoraTargets(List<String> modules, Set<String> stacked) {
     private static final List<String> ROUTERS = List.of(".gate", ".router");
     private static final Set<Role> STACKED = Set.of(Role.STACKED_LINEAR, Role.STACKED_TRANSPOSED_LINEAR);
-    private static final Pattern QUERY_OR_VALUE = Pattern.compile("c_attn|(^|_)(q|v|qkv|query|value)(_|$)");
+    private static final Pattern QUERY_OR_VALUE = Pattern.compile("c_attn|(^|_)(q|v|kv|qkv|query|value)(_|$)");
     private static final Pattern INDEX = Pattern.compile("\\d+");
 
     /** Returns the modules of a model that LoRA can adapt. */

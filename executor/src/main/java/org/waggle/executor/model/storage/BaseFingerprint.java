@@ -17,6 +17,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.commons.codec.digest.DigestUtils;
 import org.apache.hadoop.fs.Path;
+import org.waggle.common.architecture.Weight.Role;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.recipe.Quantization;
@@ -126,11 +127,12 @@ public record BaseFingerprint(Map<String, String> tensors) {
 
     /**
      * A fine-tune may change only some kinds of tensor, or only some layers. So each kind is taken from the last layer
-     * and from two others, which differ by kind. A value head is the adapter's own.
+     * and from two others, which differ by kind. A value head is the adapter's own, and an export shifts a routing
+     * bias.
      */
     private static List<String> sample(ModelSpec spec) {
         Map<String, List<String>> kinds = spec.shape().layout().parameters().stream()
-                .filter(parameter -> !parameter.isValueHead())
+                .filter(parameter -> !parameter.isValueHead() && parameter.role() != Role.ROUTING_BIAS)
                 .map(Parameter::name)
                 .collect(Collectors.groupingBy(
                         name -> name.replaceAll("\\.\\d+\\.", "."), LinkedHashMap::new, Collectors.toList()));

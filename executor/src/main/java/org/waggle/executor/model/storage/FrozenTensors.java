@@ -13,6 +13,7 @@ import org.waggle.common.weights.FloatBytes;
 import org.waggle.common.weights.TensorSpec;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.common.weights.WeightFilesWriter;
+import org.waggle.executor.engine.AdapterLayout;
 import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.UnusedProjections;
@@ -21,9 +22,9 @@ import org.waggle.executor.model.fourbit.PackedTensor;
 import org.waggle.executor.model.policy.InitialWeights;
 
 /**
- * The tensors of a multimodal model besides its text model, such as a vision encoder. They are never trained. Copying
- * them byte for byte makes each checkpoint and export a complete model. Those that bitsandbytes packed are written in
- * float32.
+ * The tensors of a model besides its text model, such as a vision encoder or a layer for multi-token prediction. They
+ * are never trained. Copying them byte for byte makes each checkpoint and export a complete model. Those that
+ * bitsandbytes packed are written in float32.
  */
 public final class FrozenTensors {
     /** The empty set of frozen tensors, as for a text-only model. */
@@ -38,11 +39,11 @@ public final class FrozenTensors {
     }
 
     /**
-     * Returns the non-text tensors that are stored with a model's base weights. Reads no file unless the model is
-     * multimodal.
+     * Returns the non-text tensors that are stored with a model's base weights. Reads no file unless the model may
+     * have some.
      */
     public static FrozenTensors of(ModelShape shape, InitialWeights base) {
-        if (!MultimodalNames.isMultimodal(shape.layout().parameters()) || !(base instanceof StoredWeights stored)) {
+        if (!mayBeBeside(shape.layout().parameters()) || !(base instanceof StoredWeights stored)) {
             return NONE;
         }
         try (WeightFiles files = stored.open()) {
@@ -61,9 +62,25 @@ public final class FrozenTensors {
         }
     }
 
-    /** Selects the names of the frozen tensors in the file of a multimodal model with these parameters. */
+    /** Whether the file of a model with these parameters may have frozen tensors. */
+    static boolean mayBeBeside(List<Parameter> parameters) {
+        return MultimodalNames.isMultimodal(parameters) || hasPredictionLayer(parameters);
+    }
+
+    /** Selects the names of the frozen tensors in the file of a model for which there {@link #mayBeBeside} some. */
     static Predicate<String> beside(List<Parameter> parameters) {
-        return new UnusedProjections(parameters).or(MultimodalNames::isFrozen);
+        if (!hasPredictionLayer(parameters)) {
+            return new UnusedProjections(parameters).or(MultimodalNames::isFrozen);
+        }
+        int last = parameters.stream()
+                .flatMap(parameter -> AdapterLayout.layer(parameter.module()).stream())
+                .reduce(0, Math::max);
+        return name -> name.startsWith("model.layers." + (last + 1) + ".");
+    }
+
+    /** Models of DeepSeek-V3's design, such as GLM's, store their multi-token prediction as one more layer. */
+    private static boolean hasPredictionLayer(List<Parameter> parameters) {
+        return parameters.stream().anyMatch(parameter -> parameter.role() == Weight.Role.ROUTING_BIAS);
     }
 
     /** Returns all tensors of a weight file: the given parameters, followed by the frozen tensors. */

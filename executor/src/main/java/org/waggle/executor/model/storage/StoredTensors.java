@@ -83,7 +83,7 @@ public record StoredTensors(Set<String> names, Optional<String> tiedEmbeddings) 
         parameters.forEach(parameter -> unused.remove(holder(find(parameter.name()))));
         tiedEmbeddings.ifPresent(tied -> unused.remove(head()));
         unused.removeIf(BUFFER.asPredicate());
-        if (MultimodalNames.isMultimodal(parameters)) {
+        if (FrozenTensors.mayBeBeside(parameters)) {
             unused.removeIf(FrozenTensors.beside(parameters));
         }
         return List.copyOf(unused);

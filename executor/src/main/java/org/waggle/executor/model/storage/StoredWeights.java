@@ -1,11 +1,13 @@
 package org.waggle.executor.model.storage;
 
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.apache.hadoop.fs.Path;
+import org.waggle.common.architecture.Weight.Role;
 import org.waggle.common.checkpoint.StoredRun;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.storage.SerializableStorage;
@@ -152,12 +154,27 @@ public record StoredWeights(
                     if (quantized.contains(parameter) || PackedTensor.isPacked(files, parameter.name())) {
                         new FourBitReader(files, parameter, quantized.format())
                                 .read(first, values, (int) (begin - from), (int) (end - from));
+                    } else if (parameter.role() == Role.ROUTING_BIAS) {
+                        float[] all = centered(files, parameter);
+                        System.arraycopy(all, (int) first, values, (int) (begin - from), (int) (end - begin));
                     } else {
                         files.read(parameter.name(), first, values, (int) (begin - from), (int) (end - from));
                     }
                 }
             }
         }
+    }
+
+    /** Subtracts the median. That is one of the values, so reading a checkpoint again changes no bit. */
+    private static float[] centered(WeightFiles files, Parameter vector) {
+        float[] values = new float[Math.toIntExact(vector.size())];
+        files.read(vector.name(), 0, values, 0, values.length);
+        float[] sorted = values.clone();
+        Arrays.sort(sorted);
+        for (int i = 0; i < values.length; i++) {
+            values[i] -= sorted[sorted.length / 2];
+        }
+        return values;
     }
 
     private static boolean overlaps(Parameter parameter, long from, int length) {

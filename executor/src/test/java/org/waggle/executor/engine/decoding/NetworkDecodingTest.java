@@ -63,6 +63,10 @@ class NetworkDecodingTest {
                         'hidden_size_per_layer_input': 8, 'vocab_size_per_layer_input': 37, 'attention_k_eq_v': true,
                         'enable_moe_block': true, 'num_experts': 6, 'top_k_experts': 2, 'moe_intermediate_size': 24
                         """),
+                family("glm4_moe_lite", """
+                        'num_key_value_heads': 4, 'q_lora_rank': 12, 'kv_lora_rank': 16, 'qk_rope_head_dim': 8,
+                        'qk_nope_head_dim': 8, 'v_head_dim': 16, 'n_routed_experts': 6, 'num_experts_per_tok': 2,
+                        'moe_intermediate_size': 24"""),
                 family("olmo2", "'tie_word_embeddings': false"),
                 family("qwen3_moe", "'num_experts': 6, 'num_experts_per_tok': 2, 'moe_intermediate_size': 24"));
     }

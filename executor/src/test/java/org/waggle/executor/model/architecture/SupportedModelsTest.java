@@ -42,7 +42,8 @@ class SupportedModelsTest {
 
     /**
      * The sizes of gemma-2-2b, gemma-3-1b, gpt-oss-20b, OLMo-2-1124-7B, Qwen3-30B-A3B, Qwen3.5-35B-A3B, LFM2-350M,
-     * Olmo-3-7B, GPT-NeoX-20B, granite-4.0-350m and Ministral-3-3B's text model, and transformers' parameter counts.
+     * Olmo-3-7B, GPT-NeoX-20B, granite-4.0-350m, Ministral-3-3B's text model and GLM-4.7-Flash, and transformers'
+     * parameter counts. GLM's includes its 46 × 64 routing biases.
      */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -63,11 +64,16 @@ class SupportedModelsTest {
                 num_hidden_layers: 28, layer_types: [28 x "attention"]
             mistral3 | 3429006336 | text_config: {model_type: "ministral3", vocab_size: 131072, hidden_size: 3072, \
                 intermediate_size: 9216, num_hidden_layers: 26, num_attention_heads: 32}
+            glm4_moe_lite | 29943393920 | first_k_dense_replace: 1, num_nextn_predict_layers: 1, n_group: 1, \
+                topk_method: "noaux_tc", partial_rotary_factor: 1.0, rope_scaling: null, rope_theta: 1000000
             """)
     void absentSizesHaveTheDefaultsOfTransformers(String type, long parameters, String keys) {
         String attention = String.join(", ", Collections.nCopies(28, "\"attention\""));
 
-        assertThat(read(type, keys.replace("28 x \"attention\"", attention)).layout().size()).isEqualTo(parameters);
+        assertThat(read(type, keys.replace("28 x \"attention\"", attention))
+                        .layout()
+                        .size())
+                .isEqualTo(parameters);
     }
 
     @ParameterizedTest
@@ -99,7 +105,15 @@ class SupportedModelsTest {
             granitemoehybrid | layer_types: ["linear_attention"] | Granite 4.0 with Mamba layers is unsupported
             granitemoehybrid | num_local_experts: 0 | Granite 4.0 with Mamba layers is unsupported
             granitemoehybrid | layer_types: ["attention"] | Granite 4.0 with experts is unsupported
-            mistral3 | text_config: {model_type: "mistral4"} | unsupported model_type: mistral4 (supported: mistral, mini
+            mistral3 | text_config: {model_type: "mistral4"} | unsupported model_type: mistral4 (supported: mistral,
+            glm4_moe_lite | n_group: 8 | unsupported n_group: 8 (supported: 1)
+            glm4_moe_lite | q_lora_rank: null | unsupported q_lora_rank: null
+            glm4_moe_lite | v_head_dim: 128 | v_head_dim is 128 (must be qk_nope_head_dim + qk_rope_head_dim, 256)
+            glm4_moe_lite | num_key_value_heads: 4 | num_key_value_heads is 4 (must be num_attention_heads, 20)
+            glm4_moe_lite | rope_interleave: false | unsupported rope_interleave: false
+            glm4_moe_lite | rope_scaling: {type: "yarn", factor: 4, mscale_all_dim: 1} | unsupported mscale_all_dim: 1
+            glm4_moe_lite | first_k_dense_replace: 3 | unsupported first_k_dense_replace: 3
+            glm4_moe_lite | mlp_layer_types: ["dense"] | mlp_layer_types is ["dense"] (must be dense or sparse for each
             """)
     void aSettingThatIsNotImplementedIsRefusedByName(String type, String keys, String message) {
         assertThatThrownBy(() -> read(type, keys))

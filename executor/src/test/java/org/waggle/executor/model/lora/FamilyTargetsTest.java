@@ -19,7 +19,8 @@ class FamilyTargetsTest {
     private static TextShape shape(String type) {
         String config = """
                 {"model_type": "%s", "vocab_size": 8, "hidden_size": 64, "intermediate_size": 8, "num_hidden_layers": 4,
-                 "num_attention_heads": 8, "full_attn_idxs": [1], "num_experts": 8}""".formatted(type);
+                 "num_attention_heads": 8, "full_attn_idxs": [1], "num_experts": 8,
+                 "num_key_value_heads": 8}""".formatted(type);
         return ModelConfig.read(config, "config.json");
     }
 
@@ -27,6 +28,7 @@ class FamilyTargetsTest {
     @CsvSource(textBlock = """
             gpt_neox, query-value, query_key_value
             gpt_neox, all-linear, dense dense_4h_to_h dense_h_to_4h query_key_value
+            glm4_moe_lite, query-value, kv_a_proj_with_mqa kv_b_proj q_a_proj q_b_proj
             lfm2, query-value, q_proj v_proj
             lfm2, all-linear, in_proj k_proj out_proj q_proj v_proj w1 w2 w3
             qwen3_5_moe_text, query-value, in_proj_qkv q_proj v_proj
