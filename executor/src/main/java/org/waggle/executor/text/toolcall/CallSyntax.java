@@ -7,7 +7,15 @@ import java.util.regex.Pattern;
 
 /** How a model family writes tool calls. */
 public sealed interface CallSyntax
-        permits TaggedJson, XmlCalls, MistralCalls, MarkedJson, PythonicCalls, GemmaCalls, HarmonyCalls, BareJson {
+        permits TaggedJson,
+                XmlCalls,
+                MistralCalls,
+                MarkedJson,
+                PythonicCalls,
+                GemmaCalls,
+                HarmonyCalls,
+                GlmCalls,
+                BareJson {
     /** Returns every syntax. Where two can read the same call, the stricter one comes first. */
     static List<CallSyntax> all() {
         return List.of(
@@ -20,6 +28,7 @@ public sealed interface CallSyntax
                 GemmaCalls.GEMMA4,
                 PythonicCalls.LIST,
                 new HarmonyCalls(),
+                new GlmCalls(),
                 new BareJson());
     }
 

@@ -3,6 +3,7 @@ package org.waggle.executor.text.toolcall;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
@@ -28,7 +29,7 @@ class TurnParserTest {
     private static final JsonNode TOOLS = tools("{\"type\": \"integer\"}");
     private static final List<String> PIECES = List.of(("<tool_call>~</tool_call>~" + CALL
                     + "~\"~'~\\~\\u00~\n~{~}~[~]~(~)~\"name\"~:~=~,~;~é😀~ ~f~1~<think>~</think>~[THINK]~<function=f>"
-                    + "~</parameter> f"
+                    + "~</parameter> f~<tool_call>f<arg_key>a</arg_key><arg_value>~</arg_value> f"
                     + "~<parameter=a>~</function>~[TOOL_CALLS]~[ARGS]~[CALL_ID]~<|tool_call|>~<|python_tag|>~f.call("
                     + "~<|tool_call_start|>[~]<|tool_call_end|>~<|tool_call>call:f{a:~<|\"|>~ to=f~<|channel|>~<|message|>"
                     + "~<function_calls>~</function_calls>~<start_function_call>call:f{a:~<end_function_call>~{\"name\"")
@@ -88,6 +89,13 @@ class TurnParserTest {
     void mistralsCallsKeepTheirIds(String text) {
         assertThat(new TurnParser(new MistralCalls(), TOOLS).parse("", text + "[TOOL_CALLS]add[ARGS]{\"a\": 1}"))
                 .isEqualTo(new TurnParser.Parsed(new Action("", List.of(ADD, ADD)), List.of("abc123XYZ", "")));
+    }
+
+    @Test
+    void glmsCallsMayHaveLineBreaksBetweenTheirTagsOrNoArguments() {
+        String call = "<tool_call>add\n<arg_key>a</arg_key>\n<arg_value>1</arg_value>\n</tool_call>";
+        assertThat(parse(new GlmCalls(), "Adding." + call + "<tool_call>now</tool_call>"))
+                .isEqualTo(new Action("Adding.", List.of(ADD, new ToolCall("now", "{}"))));
     }
 
     @Test
@@ -190,6 +198,10 @@ class TurnParserTest {
         6 ~ <|tool_call>call:add{a:<|"|>1}<tool_call|>
         7 ~ <|tool_call_start|>add(a=1)<|tool_call_end|>
         8 ~ <|channel|>commentary to=functions.add<|message|>{"a":
+        9 ~ <tool_call>{"name": "add"}</tool_call>
+        9 ~ <tool_call>add<arg_key>a</arg_key>1</tool_call>
+        9 ~ <tool_call>add<arg_key>a</arg_key><arg_value>1</tool_call>
+        9 ~ <tool_call>add
         """)
     void aMalformedCallStaysInTheText(int syntax, String text) {
         Action action = parse(CallSyntax.all().get(syntax), text);
@@ -202,7 +214,7 @@ class TurnParserTest {
     @Test
     void anyArgumentSurvivesEverySyntax() {
         UnaryOperator<String> json = text -> Json.line(Map.of("name", "echo", "arguments", Map.of("a", text)));
-        Map<CallSyntax, UnaryOperator<String>> writers = Map.of(
+        Map<CallSyntax, UnaryOperator<String>> writers = new HashMap<>(Map.of(
                 TAGGED,
                 text -> tagged(json.apply(text)),
                 new XmlCalls(),
@@ -222,7 +234,10 @@ class TurnParserTest {
                 new HarmonyCalls(),
                 text -> "<|channel|>commentary to=functions.echo<|message|>" + Json.line(Map.of("a", text)),
                 new BareJson(),
-                json);
+                json));
+        writers.put(
+                new GlmCalls(),
+                text -> "<tool_call>echo<arg_key>a</arg_key><arg_value>" + text + "</arg_value></tool_call>");
         assertThat(writers).containsOnlyKeys(CallSyntax.all());
         for (int i = 0; i < 1000; i++) {
             // The XML syntax cannot quote the end of a call, nor Gemma 4's its own quotation mark.
