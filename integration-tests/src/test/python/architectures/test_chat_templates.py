@@ -3,10 +3,12 @@
 import json
 import re
 import string
-from contextlib import closing
+from collections.abc import Iterator
+from contextlib import closing, contextmanager
 from itertools import groupby
 
 import pytest
+from py4j.java_gateway import JavaObject
 from tokenizers import AddedToken, Tokenizer, decoders, models, normalizers, pre_tokenizers, trainers
 from transformers import PreTrainedTokenizerFast
 
@@ -15,10 +17,15 @@ from support.cli import Row, SharedJvm
 
 TEXTS = ("Be brief.", "Does ice float?", "Yes it does.", "And iron?", "No it sinks.")
 CHAT = [{"role": role, "content": text} for role, text in zip(("system", *["user", "assistant"] * 2), TEXTS, strict=True)]
+CALL = {"type": "function", "function": {"name": "weigh", "arguments": {"what": "iron"}}}
+CALLING = [{"role": "assistant", "content": "", "tool_calls": [CALL]}, {"role": "tool", "content": "7.9"}]
+GLM_STOPS = ["<|endoftext|>", "<|user|>", "<|observation|>"]
 # By template: EOS, the token that ends a turn, and the trained text of the last turn.
 TEMPLATES = {
     "mistral": ("</s>", "</s>", "{}</s>"),
     "mistral_v2": ("</s>", "</s>", "{}</s>"),
+    # The syntax of Ministral 3.
+    "mistral_medium_3_5": ("</s>", "</s>", "{}</s>"),
     "phi3": ("<|endoftext|>", "<|end|>", "{}<|end|><|endoftext|>"),
     "phi4": ("<|im_end|>", "<|im_end|>", "{}<|im_end|>"),
     "phi4_mini": ("<|endoftext|>", "<|end|>", "{}<|end|><|endoftext|>"),
@@ -45,19 +52,25 @@ def sentencepiece(template: str, eos: str, style: str) -> PreTrainedTokenizerFas
     return PreTrainedTokenizerFast(tokenizer_object=bpe, bos_token="<s>", eos_token=eos, chat_template=template)
 
 
-def sft_example(waggle: SharedJvm, tokenizer: PreTrainedTokenizerFast, stop: str, chat: list[Row]) -> list[tuple[int, bool]]:
-    """Returns Waggle's token ids of a conversation, each with its loss mask."""
+@contextmanager
+def open_prompts(waggle: SharedJvm, tokenizer: PreTrainedTokenizerFast, stops: list[str]) -> Iterator[JavaObject]:
     root, java = waggle.jvm.org.waggle, waggle.jvm.java
     files = java.util.HashMap()
     files["tokenizer.json"] = tokenizer.backend_tokenizer.to_str()
     files["tokenizer_config.json"] = json.dumps({**tokenizer.special_tokens_map, "chat_template": tokenizer.chat_template})
-    files["generation_config.json"] = json.dumps({"eos_token_id": tokenizer.convert_tokens_to_ids(stop)})
-    problem = root.common.data.Problem(
-        "id", "", root.common.data.Chat(json.dumps({"messages": chat[:-1]})), "", java.util.HashMap()
-    )
+    files["generation_config.json"] = json.dumps({"eos_token_id": tokenizer.convert_tokens_to_ids(stops)})
     package = root.executor.prompt
     with closing(root.executor.text.tokenizer.Tokenizer.of(files)) as opened:
-        prompts = package.Prompts(opened, package.ChatTemplate.of(files), root.common.recipe.PromptRecipe.Plain())
+        yield package.Prompts(opened, package.ChatTemplate.of(files), root.common.recipe.PromptRecipe.Plain())
+
+
+def sft_example(
+    waggle: SharedJvm, tokenizer: PreTrainedTokenizerFast, stops: list[str], chat: list[Row]
+) -> list[tuple[int, bool]]:
+    """Returns Waggle's token ids of a conversation, each with its loss mask."""
+    data, java = waggle.jvm.org.waggle.common.data, waggle.jvm.java
+    problem = data.Problem("id", "", data.Chat(json.dumps({"messages": chat[:-1]})), "", java.util.HashMap())
+    with open_prompts(waggle, tokenizer, stops) as prompts:
         passages = [(passage.tokens(), passage.said()) for passage in prompts.conversation(problem, chat[-1]["content"])]
         return [(token, trained) for tokens, trained in passages for token in json.loads(java.util.Arrays.toString(tokens))]
 
@@ -70,7 +83,7 @@ def test_token_ids_and_loss_mask(waggle, name, style):
     # Gemma 2's template refuses a system message.
     chat = CHAT[1:] if name == "gemma" else CHAT
 
-    example = sft_example(waggle, tokenizer, stop, chat)
+    example = sft_example(waggle, tokenizer, [stop], chat)
 
     assert [token for token, _ in example] == tokenizer.apply_chat_template(chat)["input_ids"]
     turns = [tokenizer.decode([token for token, _ in run]) for trained, run in groupby(example, lambda pair: pair[1]) if trained]
@@ -81,6 +94,42 @@ def test_reasoning_is_trained_when_the_template_changes_its_whitespace(waggle):
     tokenizer = sentencepiece(chat_template("qwen3_5_nothink"), "<|im_end|>", "mistral")
     chat = [*CHAT[:2], {"role": "assistant", "content": "<think>It is light.</think>Yes"}]
 
-    trained = [token for token, mask in sft_example(waggle, tokenizer, "<|im_end|>", chat) if mask]
+    trained = [token for token, mask in sft_example(waggle, tokenizer, ["<|im_end|>"], chat) if mask]
 
     assert tokenizer.decode(trained) == "<think>\nIt is light.\n</think>\n\nYes<|im_end|>"
+
+
+@pytest.mark.parametrize("reasoning", ["", "It is dense.</think>"])
+def test_glm_learns_the_next_role_as_its_stop_token(waggle, reasoning):
+    tokenizer = sentencepiece(chat_template("glm4_7"), "<|endoftext|>", "mistral")
+    chat = [*CHAT[:4], *CALLING, {"role": "assistant", "content": reasoning + TEXTS[4]}]
+
+    example = sft_example(waggle, tokenizer, GLM_STOPS, chat)
+
+    user = tokenizer.convert_tokens_to_ids("<|user|>")
+    assert tokenizer.decode([token for token, _ in example]) == tokenizer.decode(
+        [*tokenizer.apply_chat_template(chat)["input_ids"], user]
+    )
+    turns = [tokenizer.decode([token for token, _ in run]) for trained, run in groupby(example, lambda pair: pair[1]) if trained]
+    assert turns == [
+        TEXTS[2] + "<|user|>",
+        "<tool_call>weigh<arg_key>what</arg_key><arg_value>iron</arg_value></tool_call><|observation|>",
+        reasoning + TEXTS[4] + "<|user|>",
+    ]
+
+
+@pytest.mark.parametrize("chat", [CHAT, [*CHAT[:2], CALLING[0]], [*CHAT[:2], *CALLING, CHAT[2]]], ids=["text", "call", "result"])
+def test_glms_assistant_only_loss_has_the_stop_tokens_of_trls_training_template(waggle, chat):
+    tokenizer = sentencepiece(chat_template("glm4_7"), "<|endoftext|>", "mistral")
+    parse = waggle.jvm.org.waggle.common.storage.Json.parse
+
+    with open_prompts(waggle, tokenizer, GLM_STOPS) as prompts:
+        trl_tokens = waggle.jvm.org.waggle.executor.prompt.TrlTokens(prompts, parse("{}"))
+        ours = trl_tokens.assistantTurns(parse(json.dumps(chat[:-1])), parse(json.dumps(chat[-1:])))
+
+    theirs = tokenizer.apply_chat_template(
+        chat, chat_template=chat_template("glm4_7_training"), return_assistant_tokens_mask=True
+    )
+    assert list(ours.ids()) == theirs["input_ids"]
+    stops = [index for index, token in enumerate(ours.ids()) if token in tokenizer.convert_tokens_to_ids(GLM_STOPS)]
+    assert [ours.mask()[index] for index in stops] == [theirs["assistant_masks"][index] for index in stops]

@@ -3,6 +3,7 @@ package org.waggle.executor.prompt;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.primitives.Ints;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -54,8 +55,10 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
             if (messages.path(i).path("role").asText().equals("assistant") && trained.test(i)) {
                 for (Turn turn : spans(whole, i, done)) {
                     passages.add(new Passage(Continuation.encode(tokenizer, whole, done, turn.begin()), false));
-                    addAssistantTurn(passages, Continuation.encode(tokenizer, whole, turn.begin(), turn.end()));
-                    done = turn.end();
+                    int[] own = Continuation.encode(tokenizer, whole, turn.begin(), turn.end());
+                    String stop = new ClosingRole(tokenizer, template, chat).after(own, whole.substring(turn.end()));
+                    addAssistantTurn(passages, stop.isEmpty() ? own : Ints.concat(own, tokenizer.encode(stop)));
+                    done = turn.end() + stop.length();
                 }
             }
         }
@@ -81,6 +84,10 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
                     done = afterLineBreaks(whole, end, upTo(i + 1, false));
                     text.append(context).append(turn.equals(spans.get(0)) ? thought : "");
                     text.append(asLast(i, context, whole.substring(turn.begin(), done), mark));
+                    int[] own = Continuation.encode(tokenizer, whole, turn.begin(), end);
+                    String stop = new ClosingRole(tokenizer, template, chat).after(own, whole.substring(done));
+                    text.append(stop.isEmpty() ? "" : mark + stop + mark);
+                    done = Math.min(whole.length(), done + stop.length());
                 }
             }
         }
