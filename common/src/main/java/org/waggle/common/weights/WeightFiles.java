@@ -22,7 +22,8 @@ import org.waggle.common.storage.Storage;
  * Reads weights in Hugging Face layout: one file, such as {@code model.safetensors}, or shards with an index. Values
  * are converted losslessly to float32 through a 1 MiB buffer, whatever the file size. Reads are thread-safe.
  *
- * <p>{@link #spec}, {@link #read} and {@link #region} also take the name of a {@link StackedMatrix}.
+ * <p>{@link #spec}, {@link #read} and {@link #region} also take the name of a {@link StackedMatrix}. The first two
+ * dequantize a matrix that {@link #isFp8}.
  */
 public final class WeightFiles implements Closeable {
     /** Name of the file with a model's weights. */
@@ -39,6 +40,9 @@ public final class WeightFiles implements Closeable {
 
     /** The suffix that turns a weight file's name into that of its shard index. */
     public static final String INDEX = ".index.json";
+
+    /** The suffix that turns the name of a matrix in FP8 into that of the number which multiplies it. */
+    public static final String FP8_SCALE = "_scale_inv";
 
     private static final String WEIGHT_MAP = "weight_map";
     private static final int COMPARED = 1 << 20;
@@ -77,12 +81,18 @@ public final class WeightFiles implements Closeable {
     }
 
     /**
-     * Type and shape of a tensor.
+     * Type and shape of a tensor. One that {@link #isFp8} counts as BF16.
      *
      * @throws RunException if there is no such tensor, or its type isn't F32, BF16 or F16
      */
     public TensorSpec spec(String tensor) {
-        return entry(tensor).spec();
+        TensorSpec stored = entry(tensor).spec();
+        return isFp8(tensor) ? new TensorSpec(stored.name(), Dtype.BF16, stored.shape()) : stored;
+    }
+
+    /** True if a matrix is stored in E4M3 with a scale, as transformers stores FP8. */
+    public boolean isFp8(String tensor) {
+        return has(tensor + FP8_SCALE) && storedSpec(tensor).dtype() == Dtype.F8_E4M3;
     }
 
     /** As {@link #spec}, for a tensor of any type. */
@@ -139,10 +149,10 @@ public final class WeightFiles implements Closeable {
 
     /**
      * Returns a floating-point tensor's location for memory mapping; empty unless the file is local and the tensor is
-     * aligned.
+     * aligned, and not in FP8.
      */
     public Optional<FileRegion> region(String tensor) {
-        return file(holder(tensor)).region(entry(tensor));
+        return isFp8(tensor) ? Optional.empty() : file(holder(tensor)).region(entry(tensor));
     }
 
     /** True if there is such a tensor. */
@@ -186,6 +196,22 @@ public final class WeightFiles implements Closeable {
             file.read(entry.begin() + (first + at - from) * width, chunk);
             Widening.widen(entry.spec().dtype(), chunk.flip(), target, at);
         }
+        if (isFp8(tensor)) {
+            float scale = scale(tensor + FP8_SCALE);
+            for (int at = from; at < to; at++) {
+                target[at] *= scale;
+            }
+        }
+    }
+
+    private float scale(String tensor) {
+        long[] shape = spec(tensor).shape();
+        if (LongStream.of(shape).anyMatch(extent -> extent != 1)) {
+            throw RunException.input(
+                    "Cannot read %s: %s has shape %s (must be one number; FP8 in blocks is unsupported)",
+                    pathOf(tensor), tensor, Arrays.toString(shape));
+        }
+        return part(tensor, 0, 1)[0];
     }
 
     @Override
@@ -196,7 +222,7 @@ public final class WeightFiles implements Closeable {
     private SafetensorsFile.Entry entry(String tensor) {
         String holder = holder(tensor);
         SafetensorsFile.Entry entry = file(holder).entry(holder);
-        if (!Widening.isExact(entry.spec().dtype())) {
+        if (!Widening.isExact(entry.spec().dtype()) && !isFp8(tensor)) {
             throw RunException.input(
                     "Cannot read %s: %s is %s (supported: F32, BF16, F16)",
                     pathOf(holder), holder, entry.spec().dtype());

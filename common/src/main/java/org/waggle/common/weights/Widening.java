@@ -6,7 +6,7 @@ import java.util.EnumSet;
 import java.util.Set;
 import org.waggle.common.data.BFloat16;
 
-/** Converts stored F32, BF16 and F16 values losslessly to float32. */
+/** Converts stored F32, BF16, F16 and F8_E4M3 values losslessly to float32. */
 final class Widening {
     private static final Set<Dtype> TYPES = EnumSet.of(Dtype.F32, Dtype.BF16, Dtype.F16);
     private static final int HALF_FRACTION_BITS = 10;
@@ -17,6 +17,7 @@ final class Widening {
 
     private Widening() {}
 
+    /** Whether a type's values are weights as they stand. Those of FP8 need a scale. */
     static boolean isExact(Dtype dtype) {
         return TYPES.contains(dtype);
     }
@@ -28,11 +29,23 @@ final class Widening {
             ordered.asFloatBuffer().get(target, from, ordered.remaining() / Float.BYTES);
             return;
         }
+        if (dtype == Dtype.F8_E4M3) {
+            for (int at = from; ordered.hasRemaining(); at++) {
+                target[at] = quarter(ordered.get());
+            }
+            return;
+        }
         short[] bits = new short[ordered.remaining() / Short.BYTES];
         ordered.asShortBuffer().get(bits);
         for (int i = 0; i < bits.length; i++) {
             target[from + i] = dtype == Dtype.BF16 ? BFloat16.widen(bits[i]) : half(bits[i]);
         }
+    }
+
+    /** E4M3 (arXiv:2209.05433) is a half's sign, exponent and fraction, with a bias 8 lower and no infinities. */
+    private static float quarter(byte bits) {
+        int magnitude = bits & Byte.MAX_VALUE;
+        return magnitude == Byte.MAX_VALUE ? Float.NaN : (bits < 0 ? -0x1p8f : 0x1p8f) * half((short) (magnitude << 7));
     }
 
     static float half(short bits) {

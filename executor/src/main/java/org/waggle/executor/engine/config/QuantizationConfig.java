@@ -22,7 +22,10 @@ public final class QuantizationConfig {
 
     private QuantizationConfig() {}
 
-    /** Rejects every quantization format but NF4 and FP4 of bitsandbytes and MXFP4, with an error that names it. */
+    /**
+     * Rejects every quantization format but NF4 and FP4 of bitsandbytes, MXFP4 and FP8 with one scale for each matrix,
+     * with an error that names it.
+     */
     static void requireSupported(ConfigNode config) {
         unsupported(config)
                 .or(() -> unsupported(new ConfigNode(Multimodal.textKeys(config.node()), config.where())))
@@ -54,10 +57,17 @@ public final class QuantizationConfig {
         return Optional.of(KEY)
                 .filter(config::has)
                 .map(config::child)
+                .filter(keys -> !isFp8ByMatrix(keys))
                 .map(QuantizationConfig::format)
                 .filter(format -> !format.equals(MXFP4))
                 .filter(format -> Quantization.BITSANDBYTES.stream()
                         .noneMatch(known -> format.equals(BITSANDBYTES + " " + known.key())));
+    }
+
+    /** Without the key, transformers takes each block of 128 × 128 to have a scale. */
+    private static boolean isFp8ByMatrix(ConfigNode keys) {
+        return format(keys).equals("fp8")
+                && keys.node().path("weight_block_size").isNull();
     }
 
     private static String format(ConfigNode keys) {

@@ -65,7 +65,7 @@ public final class PackedTensor {
 
     /**
      * Returns the names of the tensors in the files, except the auxiliary tensors that hold the scales and quantization
-     * state of packed matrices.
+     * state of packed matrices, or of those in FP8.
      */
     public static Set<String> names(WeightFiles files) {
         Set<String> names = new TreeSet<>(files.names());
@@ -74,6 +74,9 @@ public final class PackedTensor {
                 names.remove(stateName(name, format));
                 SUFFIXES.forEach(suffix -> names.remove(name + suffix));
             });
+            if (name.endsWith(".weight") && names.remove(name + WeightFiles.FP8_SCALE)) {
+                names.remove(name.replaceFirst("weight$", "activation_scale"));
+            }
         }
         Mxfp4Tensor.joinNames(names);
         return names;

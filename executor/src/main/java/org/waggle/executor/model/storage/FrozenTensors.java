@@ -23,8 +23,8 @@ import org.waggle.executor.model.policy.InitialWeights;
 
 /**
  * The tensors of a model besides its text model, such as a vision encoder or a layer for multi-token prediction. They
- * are never trained. Copying them byte for byte makes each checkpoint and export a complete model. Those that
- * bitsandbytes packed are written in float32.
+ * are never trained. Copying them byte for byte makes each checkpoint and export a complete model. Those that are
+ * quantized are written in float32.
  */
 public final class FrozenTensors {
     /** The empty set of frozen tensors, as for a text-only model. */
@@ -39,8 +39,8 @@ public final class FrozenTensors {
     }
 
     /**
-     * Returns the non-text tensors that are stored with a model's base weights. Reads no file unless the model may
-     * have some.
+     * Returns the non-text tensors that are stored with a model's base weights. Reads no file unless the model may have
+     * some.
      */
     public static FrozenTensors of(ModelShape shape, InitialWeights base) {
         if (!mayBeBeside(shape.layout().parameters()) || !(base instanceof StoredWeights stored)) {
@@ -50,7 +50,7 @@ public final class FrozenTensors {
             // The widest types come first, so that every tensor is aligned.
             List<TensorSpec> tensors = PackedTensor.names(files).stream()
                     .filter(beside(stored.parameters()))
-                    .map(name -> PackedTensor.isPacked(files, name)
+                    .map(name -> isQuantized(files, name)
                             ? new TensorSpec(
                                     name,
                                     Dtype.F32,
@@ -96,7 +96,7 @@ public final class FrozenTensors {
     private static void copy(StoredWeights source, List<TensorSpec> tensors, WeightFilesWriter writer) {
         try (WeightFiles files = source.open()) {
             for (TensorSpec tensor : tensors) {
-                if (PackedTensor.isPacked(files, tensor.name())) {
+                if (isQuantized(files, tensor.name())) {
                     writer.write(FloatBytes.of(dequantized(files, tensor)));
                 } else {
                     files.copy(tensor.name(), writer);
@@ -105,12 +105,20 @@ public final class FrozenTensors {
         }
     }
 
+    private static boolean isQuantized(WeightFiles files, String tensor) {
+        return PackedTensor.isPacked(files, tensor) || files.isFp8(tensor);
+    }
+
     private static float[] dequantized(WeightFiles files, TensorSpec tensor) {
         List<Integer> shape =
                 LongStream.of(tensor.shape()).mapToObj(Math::toIntExact).toList();
         Parameter matrix = new Parameter(tensor.name(), shape, 0, Weight.Role.LINEAR);
         float[] values = new float[Math.toIntExact(matrix.size())];
-        new FourBitReader(files, matrix, Quantization.NONE).read(0, values, 0, values.length);
+        if (files.isFp8(tensor.name())) {
+            files.read(tensor.name(), 0, values, 0, values.length);
+        } else {
+            new FourBitReader(files, matrix, Quantization.NONE).read(0, values, 0, values.length);
+        }
         return values;
     }
 }

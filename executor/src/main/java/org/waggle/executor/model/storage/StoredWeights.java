@@ -119,6 +119,10 @@ public record StoredWeights(
     public Map<Long, FileRegion> regions() {
         Map<Long, FileRegion> regions = new HashMap<>();
         try (WeightFiles files = open()) {
+            // Memory plans take a model to be mapped if any of its weights is.
+            if (parameters.stream().map(Parameter::name).anyMatch(files::isFp8)) {
+                return regions;
+            }
             parameters.stream()
                     .filter(parameter ->
                             !quantized.contains(parameter) && !PackedTensor.isPacked(files, parameter.name()))
