@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -41,7 +42,8 @@ class SupportedModelsTest {
 
     /**
      * The sizes of gemma-2-2b, gemma-3-1b, gpt-oss-20b, OLMo-2-1124-7B, Qwen3-30B-A3B, Qwen3.5-35B-A3B, LFM2-350M,
-     * Olmo-3-7B and GPT-NeoX-20B, and transformers' parameter counts.
+     * Olmo-3-7B, GPT-NeoX-20B, granite-4.0-350m, Ministral-3-3B's text model and GLM-4.7-Flash, and transformers'
+     * parameter counts. GLM's includes its 46 × 64 routing biases.
      */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -57,9 +59,21 @@ class SupportedModelsTest {
                 full_attn_idxs: [2, 5, 8, 10, 12, 14]
             olmo3 | 7298011136 | vocab_size: 100278
             gpt_neox | 20554567680 | hidden_act: "gelu_fast", rope_scaling: null
+            granitemoehybrid | 352379904 | vocab_size: 100352, hidden_size: 1024, shared_intermediate_size: 2048, \
+                num_attention_heads: 16, num_key_value_heads: 4, num_local_experts: 0, tie_word_embeddings: true, \
+                num_hidden_layers: 28, layer_types: [28 x "attention"]
+            mistral3 | 3429006336 | text_config: {model_type: "ministral3", vocab_size: 131072, hidden_size: 3072, \
+                intermediate_size: 9216, num_hidden_layers: 26, num_attention_heads: 32}
+            glm4_moe_lite | 29943393920 | first_k_dense_replace: 1, num_nextn_predict_layers: 1, n_group: 1, \
+                topk_method: "noaux_tc", partial_rotary_factor: 1.0, rope_scaling: null, rope_theta: 1000000
             """)
     void absentSizesHaveTheDefaultsOfTransformers(String type, long parameters, String keys) {
-        assertThat(read(type, keys).layout().size()).isEqualTo(parameters);
+        String attention = String.join(", ", Collections.nCopies(28, "\"attention\""));
+
+        assertThat(read(type, keys.replace("28 x \"attention\"", attention))
+                        .layout()
+                        .size())
+                .isEqualTo(parameters);
     }
 
     @ParameterizedTest
@@ -87,6 +101,19 @@ class SupportedModelsTest {
             olmo3 | rope_parameters: {rope_type: "yarn"} | rope_parameters is {"rope_type":"yarn"} (must be nested
             gpt_neox | num_attention_heads: 7 | num_attention_heads is 7 (must be a divisor of hidden_size, 6144)
             gpt_neox | rope_scaling: {type: "dynamic", factor: 2} | unsupported rope type: dynamic
+            granitemoehybrid | layer_types: ["attention", "mamba"] | Granite 4.0 with Mamba layers is unsupported (use a
+            granitemoehybrid | layer_types: ["linear_attention"] | Granite 4.0 with Mamba layers is unsupported
+            granitemoehybrid | num_local_experts: 0 | Granite 4.0 with Mamba layers is unsupported
+            granitemoehybrid | layer_types: ["attention"] | Granite 4.0 with experts is unsupported
+            mistral3 | text_config: {model_type: "mistral4"} | unsupported model_type: mistral4 (supported: mistral,
+            glm4_moe_lite | n_group: 8 | unsupported n_group: 8 (supported: 1)
+            glm4_moe_lite | q_lora_rank: null | unsupported q_lora_rank: null
+            glm4_moe_lite | v_head_dim: 128 | v_head_dim is 128 (must be qk_nope_head_dim + qk_rope_head_dim, 256)
+            glm4_moe_lite | num_key_value_heads: 4 | num_key_value_heads is 4 (must be num_attention_heads, 20)
+            glm4_moe_lite | rope_interleave: false | unsupported rope_interleave: false
+            glm4_moe_lite | rope_scaling: {type: "yarn", factor: 4, mscale_all_dim: 1} | unsupported mscale_all_dim: 1
+            glm4_moe_lite | first_k_dense_replace: 3 | unsupported first_k_dense_replace: 3
+            glm4_moe_lite | mlp_layer_types: ["dense"] | mlp_layer_types is ["dense"] (must be dense or sparse for each
             """)
     void aSettingThatIsNotImplementedIsRefusedByName(String type, String keys, String message) {
         assertThatThrownBy(() -> read(type, keys))
