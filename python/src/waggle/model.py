@@ -60,7 +60,7 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
     _is_given_away = False
 
     def __init__(self, path: PathLike) -> None:
-        """Opens a run's final model, a saved model, a folder in Hugging Face layout, or a Hub id."""
+        """Opens a run's final model, a checkpoint, a saved model, a folder in Hugging Face layout, or a Hub id."""
         self._initialize(_model_paths.source(path))
         if is_running():
             self._reference()
@@ -329,7 +329,7 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
 
     @classmethod
     def load(cls, path: PathLike) -> Model:
-        """Opens a run's final model, a saved model, a folder in Hugging Face layout, or a Hub id."""
+        """Opens a run's final model, a checkpoint, a saved model, a folder in Hugging Face layout, or a Hub id."""
         return cls(path)
 
     @classmethod

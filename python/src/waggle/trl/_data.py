@@ -268,4 +268,5 @@ def chat_format(args: Any, added: Mapping[str, Any]) -> dict[str, Any]:
     """Returns the recipe values that give the chat template the config's variables, and others."""
     given = {**added, **(getattr(args, "chat_template_kwargs", None) or {})}
     variables = {name: json.dumps(value) for name, value in given.items()}
-    return {"models.policy.prompts": {"type": "chat", "variables": variables}} if variables else {}
+    # Without a type, the model keeps its system message and its other variables.
+    return {"models.policy.prompts": {"variables": variables}} if variables else {}

@@ -8,9 +8,10 @@ import java.util.Set;
 import org.waggle.common.data.Choice;
 import org.waggle.common.data.Precision;
 import org.waggle.common.recipe.EngineRecipe;
-import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.resolve.CompletionLimits;
 import org.waggle.common.recipe.resolve.ResolutionContext;
+import org.waggle.common.recipe.resolve.TrainedFormat;
 import org.waggle.executor.prompt.task.RowTask;
 
 /** Resolves recipes without GPUs, the Hub or earlier runs. */
@@ -26,8 +27,18 @@ public interface OfflineContext extends ResolutionContext {
     }
 
     @Override
-    default Optional<PromptRecipe> guidance(String folder) {
+    default Optional<TrainedFormat> evaluated() {
         return Optional.empty();
+    }
+
+    @Override
+    default Optional<CompletionLimits> limitsOfData(String phase) {
+        return Optional.empty();
+    }
+
+    @Override
+    default ResolutionContext keepingColumns(Map<String, String> trained) {
+        return this;
     }
 
     @Override

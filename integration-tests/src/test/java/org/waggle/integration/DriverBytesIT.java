@@ -28,6 +28,7 @@ import org.waggle.driver.observe.progress.RunConsole;
 import org.waggle.driver.run.RunSetup;
 import org.waggle.driver.run.arms.TunedRun;
 import org.waggle.driver.run.journal.StepListener;
+import org.waggle.driver.run.resolve.LongReplies;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.train.context.StopSignal;
 import org.waggle.driver.train.phase.PhasePlugin;
@@ -85,7 +86,7 @@ class DriverBytesIT {
         try (JavaSparkContext spark = SparkSessions.open(
                 "test", "local[2]", Map.of("spark.local.dir", local.toString(), "spark.ui.enabled", "false"))) {
             Watch watch = new Watch(spark, local);
-            RunFolder run = new RunSetup(spark, recipe, any -> "name: tiny\n", Recipe::engine, line -> {})
+            RunFolder run = new RunSetup(spark, recipe, any -> "name: tiny\n", Recipe::engine, LongReplies.IGNORED, line -> {})
                     .of(new org.apache.hadoop.fs.Path(folder.resolve("run").toUri()))
                     .folder();
             RunConsole console = new RunConsole(new PrintStream(watch, true, StandardCharsets.UTF_8), Surface.LOG);

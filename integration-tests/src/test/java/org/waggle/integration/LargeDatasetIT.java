@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.scan.Scans;
 import org.waggle.driver.dataset.source.FileSchemaInference;
+import org.waggle.driver.dataset.source.ReadingModel;
 import org.waggle.driver.spark.SparkTypes;
 import org.waggle.executor.prompt.task.DataFormat;
 
@@ -156,7 +157,7 @@ class LargeDatasetIT {
         return new FileSchemaInference(
                 new Storage(SharedSpark.session().sparkContext().hadoopConfiguration()),
                 data.toString(),
-                () -> false,
+                ReadingModel.OF_TEXT,
                 Optional.of(Scans.on(SharedSpark.session(), line -> {})),
                 new SparkConf());
     }

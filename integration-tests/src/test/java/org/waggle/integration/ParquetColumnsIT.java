@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.scan.Scans;
 import org.waggle.driver.dataset.source.FileSchemaInference;
+import org.waggle.driver.dataset.source.ReadingModel;
 import org.waggle.executor.prompt.task.DataFormat;
 
 /** The columns of Parquet files are detected like a table's, and Spark starts only if their values decide. */
@@ -57,7 +58,7 @@ class ParquetColumnsIT {
 
     private Map<String, String> columns(Optional<Scans> scans) {
         String path = folder.resolve("data").toString();
-        return new FileSchemaInference(new Storage(new Configuration()), path, () -> false, scans, new SparkConf())
+        return new FileSchemaInference(new Storage(new Configuration()), path, ReadingModel.OF_TEXT, scans, new SparkConf())
                 .columns(DataFormat.PARQUET);
     }
 

@@ -33,7 +33,9 @@ import org.waggle.common.storage.Storage;
  * atomically, commits a checkpoint. Folders without a manifest are ignored.
  */
 public final class CheckpointStore {
-    private static final String MANIFEST = "manifest.json";
+    /** File name of a checkpoint's manifest. */
+    public static final String MANIFEST = "manifest.json";
+
     private static final Pattern FOLDER = Pattern.compile("step-(\\d{6,9})");
     static final String REMEDY = "(remove that folder to fall back to the previous checkpoint)";
     private static final int BUFFER_BYTES = 1 << 20;

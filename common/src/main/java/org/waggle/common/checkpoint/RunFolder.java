@@ -197,6 +197,11 @@ public record RunFolder(Path root, Path owner) {
         return new Path(owner, "initial-metrics.jsonl");
     }
 
+    /** The length limit and the stop strings of the model that the run started from, if it had any. */
+    public Path initialLimits() {
+        return new Path(owner, "initial-limits.yaml");
+    }
+
     /** The snapshot of the recipe's dataset. */
     public Path data() {
         return new Path(owner, DATA);

@@ -16,13 +16,13 @@ public enum Choice {
     /** File format of a dataset. */
     FORMAT("inferred from the file extensions"),
     /** Column mapping of a dataset. */
-    COLUMNS("inferred from the column names"),
+    COLUMNS("inferred from the column names and the model's earlier training"),
     /** Which rows of a dataset are held out. */
     HELD_OUT("a folder's validation split, else its test split, else marked"),
     /** Length limit of a dataset's rows. */
     ROW_LIMIT("1024 if rows are truncated or packed, else 0"),
     /** Prompt format of a model. */
-    PROMPTS("chat if the model has a chat template, a diffusion checkpoint's own guidance, else plain"),
+    PROMPTS("as in the model's earlier training, else chat if it has a chat template, else plain"),
     /** Modules that LoRA adapts. */
     LORA_TARGETS("the model's linear layers except heads and routers, or those that the given rule selects"),
     /** Number of gradient or rollout lanes. */

@@ -29,7 +29,9 @@ public record SamplingSettings(
                 + " that it was trained with, and is capped at half its context length.")
         int maxTokens,
 
-        @Default("[]") @Doc("Stop strings. The completion is cut before the first match; [] for none.")
+        @Default("[]")
+        @Doc("Stop strings. The completion is cut before the first match; [] for none. For the policy, the default is"
+                + " those that it was trained with.")
         List<String> stop)
         implements Serializable {
     /** Settings without a minimum length or stop strings. */

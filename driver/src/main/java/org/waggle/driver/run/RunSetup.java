@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.ToLongFunction;
+import java.util.function.ToLongBiFunction;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.slf4j.Logger;
@@ -37,6 +37,7 @@ import org.waggle.driver.run.memory.RowRoom;
 import org.waggle.driver.run.memory.estimate.ImagePlan;
 import org.waggle.driver.run.memory.estimate.RunMemory;
 import org.waggle.driver.run.preflight.CodeCheck;
+import org.waggle.driver.run.resolve.LongReplies;
 import org.waggle.driver.spark.GpuSize;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.files.ClusterLibraries;
@@ -51,6 +52,7 @@ import org.waggle.executor.model.policy.ModelSpec;
  *
  * @param writer gives the text of the recipe to store
  * @param engine chooses the automatic engine settings again, if the rows turn out to be long
+ * @param replies lengthens the samplers' defaults, if the supervised completions turn out to be long
  * @param log receives only the progress of long preparation, since the run describes its data when it starts
  */
 public record RunSetup(
@@ -58,6 +60,7 @@ public record RunSetup(
         Recipe recipe,
         Function<Recipe, String> writer,
         Function<Recipe, EngineRecipe> engine,
+        LongReplies replies,
         Log log) {
     private static final Logger LOG = LoggerFactory.getLogger(RunSetup.class);
 
@@ -66,23 +69,22 @@ public record RunSetup(
 
     /** Creates a run that uses all of its task's files. */
     public Created of(Path root) {
-        return of(root, folder -> 0L, 0).orElseThrow();
+        return of(root, (own, folder) -> 0L, 0).orElseThrow();
     }
 
     /** Creates a run on newly arrived data, or returns empty if there are fewer than {@code minProblems} problems. */
     public Optional<Created> of(Path root, DataIncrement increment, int minProblems) {
         ModelSpec model =
                 Models.ofNodes(recipe, HadoopSettings.storage(spark)).get(0).spec();
-        ToLongFunction<RunFolder> arrived = folder -> {
-            Recipe bound =
-                    new TableSnapshots(spark, folder.tables(), Optional.empty(), log.progressOnly()).bind(recipe);
+        ToLongBiFunction<Recipe, RunFolder> arrived = (own, folder) -> {
+            Recipe bound = new TableSnapshots(spark, folder.tables(), Optional.empty(), log.progressOnly()).bind(own);
             return Datasets.arrived(spark, bound, model, folder.data(), increment, log);
         };
         return of(root, arrived, minProblems);
     }
 
     /** {@code data} writes the run's data before the recipe's datasets are opened, and counts the problems. */
-    private Optional<Created> of(Path root, ToLongFunction<RunFolder> data, int minProblems) {
+    private Optional<Created> of(Path root, ToLongBiFunction<Recipe, RunFolder> data, int minProblems) {
         Storage storage = HadoopSettings.storage(spark);
         Components.all(recipe, Component.class).forEach(Component::checkSetup);
         Recipe prepared = new ClusterResources(spark).prepare(recipe);
@@ -93,9 +95,15 @@ public record RunSetup(
         RunFolder folder = RunFolder.create(storage, root);
         new RunResources(spark, folder).requireFolders(recipe);
         deleteData(storage, folder);
-        if (!new RunSetup(spark, prepared, writer, engine, log)
-                .isMade(storage, folder, () -> data.applyAsLong(folder), minProblems)) {
+        if (!new RunSetup(spark, prepared, writer, engine, replies, log)
+                .isMade(storage, folder, () -> data.applyAsLong(recipe, folder), minProblems)) {
             return Optional.empty();
+        }
+        Optional<Recipe> longer = replies.recipe(recipe, storage, folder);
+        if (longer.isPresent()) {
+            // The data are read again, since each prompt must leave room for a completion.
+            return new RunSetup(spark, longer.get(), writer, engine, LongReplies.IGNORED, log)
+                    .of(root, data, minProblems);
         }
         storage.delete(folder.code());
         new StoredPaths(storage, folder).store(recipe);

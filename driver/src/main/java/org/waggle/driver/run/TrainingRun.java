@@ -37,6 +37,7 @@ import org.waggle.driver.observe.status.LatestAttempt;
 import org.waggle.driver.observe.status.RunState;
 import org.waggle.driver.report.track.Trackers;
 import org.waggle.driver.run.input.CodeHistory;
+import org.waggle.driver.run.input.InitialFormat;
 import org.waggle.driver.run.input.RowCounts;
 import org.waggle.driver.run.input.RunData;
 import org.waggle.driver.run.input.RunResources;
@@ -247,7 +248,11 @@ public final class TrainingRun {
             begunAfter = begunAfter < 0 ? finished : begunAfter;
             new StartupSummary(spark, recipe, folder, storage, console)
                     .print(session, finished, (finishedEarly || finished == part.from()) && finished > begunAfter);
+            new InitialFormat(part.recipe(), storage).warnings().forEach(console::warn);
             enforceAtStart(finished == 0 ? recipe.warnings() : recipe.warnings().onceBegun());
+            if (finished == 0) {
+                new InitialFormat(recipe, storage).store(folder);
+            }
             new VersionHistory(storage, folder, console).begin(finished, recipe.totalSteps());
             new CodeHistory(storage, folder, console).begin(finished, recipe);
             List<MetricsLine> lines = train(

@@ -161,8 +161,8 @@ public record TableTraining(String recipe, List<String> overrides, String run, S
         Path root = storage.qualified(run);
         new RunningCluster(context, console, stop::check).awaitAny();
         TrainingRecipes recipes = recipes(context, warning -> console.record(warning, 0), console);
-        Recipe read = recipes.readIfItFits(
-                source.isEmpty() ? root.getName() : source, recipe, overrides, memory -> requireRoom(context, memory));
+        String name = source.isEmpty() ? root.getName() : source;
+        Recipe read = recipes.readIfItFits(name, recipe, overrides, memory -> requireRoom(context, memory));
         if (storage.exists(new RunFolder(root).recipe())) {
             // The refusal advises resuming, so first say what that would ignore.
             new ExistingRun(context, new RunFolder(root))
@@ -178,6 +178,7 @@ public record TableTraining(String recipe, List<String> overrides, String run, S
                         read,
                         new RecipeWriter(recipes.components())::write,
                         recipes.context()::refitted,
+                        recipes.longReplies(name, recipe, overrides),
                         console)
                 .of(root);
         return new TunedRun(context, created.recipe(), created.folder(), console, stop, listener);

@@ -7,8 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.resolve.RecipeReader;
+import org.waggle.common.recipe.resolve.TrainedFormat;
 import org.waggle.common.recipe.yaml.RecipeWriter;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.spi.Plugin;
@@ -25,7 +27,7 @@ public record ShippedRecipe(Path file) implements OfflineContext {
             true,
             false,
             4096,
-            0,
+            new TrainedFormat(new PromptRecipe.Chat("", Map.of())),
             selection -> selection.equals("query-value")
                     ? List.of("q_proj", "v_proj")
                     : List.of("q_proj", "k_proj", "v_proj", "o_proj", "gate_proj", "up_proj", "down_proj"),

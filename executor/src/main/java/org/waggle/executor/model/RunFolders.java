@@ -1,9 +1,11 @@
 package org.waggle.executor.model;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.checkpoint.CheckpointStore;
 import org.waggle.common.checkpoint.Manifest;
@@ -100,9 +102,15 @@ public record RunFolders(Storage storage) {
     /**
      * Returns the model folder in a run's checkpoint, or the given folder if it has the Hugging Face layout.
      *
-     * @param source a run, a model's folder or a hub id
+     * @param source a run, one of its checkpoints, a model's folder or a hub id
      */
     public ModelFolder modelFolder(String source, ModelChoice choice) {
+        Path named = storage.qualified(source);
+        refuseRenamedCheckpoint(named);
+        if (choice.checkpoint() == null && isCheckpoint(named)) {
+            ModelChoice saved = new ModelChoice(CheckpointStore.stepOf(named).orElseThrow(), choice.node());
+            return new ModelFolder(storage, modelFolder(new CheckpointStore(storage, named.getParent()), saved));
+        }
         if (!choice.isMade()) {
             ModelSource resolved = ModelSource.resolve(storage, source);
             if (isModel(resolved.path())) {
@@ -114,11 +122,13 @@ public record RunFolders(Storage storage) {
     }
 
     /**
-     * Returns the model path to write into a recipe. A run resolves to the folder of the model that it produced; any
-     * other source is returned unchanged.
+     * Returns the model path to write into a recipe. A run resolves to the folder of the model that it produced, and a
+     * checkpoint to that of its model; any other source is returned unchanged.
      */
     public String forRecipe(String source) {
-        return isModel(storage.qualified(source)) || !isRun(source)
+        Path named = storage.qualified(source);
+        refuseRenamedCheckpoint(named);
+        return isModel(named) || !(isRun(source) || isCheckpoint(named))
                 ? source
                 : Storage.shown(modelFolder(source, ModelChoice.NEWEST).folder());
     }
@@ -164,6 +174,28 @@ public record RunFolders(Storage storage) {
                 .map(path -> path.substring(0, path.indexOf('/')))
                 .distinct()
                 .toList();
+    }
+
+    private boolean isCheckpoint(Path folder) {
+        return CheckpointStore.stepOf(folder).isPresent()
+                && storage.exists(new Path(folder, CheckpointStore.MANIFEST))
+                && !isModel(folder);
+    }
+
+    /** A checkpoint that was copied under another name has no store to choose its model. */
+    private void refuseRenamedCheckpoint(Path folder) {
+        if (storage.exists(new Path(folder, CheckpointStore.MANIFEST)) && !isCheckpoint(folder) && !isModel(folder)) {
+            storage.list(folder).stream()
+                    .filter(FileStatus::isDirectory)
+                    .map(FileStatus::getPath)
+                    .filter(this::isModel)
+                    .min(Comparator.comparing(Path::getName))
+                    .ifPresent(model -> {
+                        throw RunException.input(
+                                "Cannot read %s: it is a checkpoint (name the folder of its model, %s)",
+                                Storage.shown(folder), Storage.shown(model));
+                    });
+        }
     }
 
     private boolean isModel(Path folder) {

@@ -77,13 +77,6 @@ public record SavedSettings(Storage storage, Path folder) {
                 .orElseGet(() -> implied(spec));
     }
 
-    /**
-     * Returns the guidance settings that a diffusion model was trained with; empty if it used its pipeline's default.
-     */
-    public Optional<PromptRecipe> guidance() {
-        return storedPrompts().filter(PromptRecipe.Guided.class::isInstance);
-    }
-
     private Optional<PromptRecipe> storedPrompts() {
         return text(PROMPTS_FILE).map(yaml -> StoredPrompts.read(shown(PROMPTS_FILE), yaml));
     }

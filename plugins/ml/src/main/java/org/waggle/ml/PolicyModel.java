@@ -320,7 +320,7 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
         String output = output(table.schema());
         RowSampling draws = draws();
         Optional<CompletionLimits> trained =
-                Optional.ofNullable(model.model().limits()).filter(limits -> limits.ofEpisodes() == hasEnvironment());
+                hasEnvironment() ? model.model().limitsOfEpisodes() : model.model().limitsOfTurns();
         List<String> stop = model.model().stopStrings();
         if (hasEnvironment()) {
             return model.played(

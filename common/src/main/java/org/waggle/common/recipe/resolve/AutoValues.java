@@ -43,7 +43,7 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
             case COLUMNS -> columns(key);
             case HELD_OUT -> Optional.of(heldOut(key));
             case ROW_LIMIT -> Optional.of(plain(isCutToLength(key.record()) ? CUT_TOKENS : 0, key));
-            case PROMPTS -> path(key).map(path -> prompts(path, key));
+            case PROMPTS -> path(key).map(path -> new InheritedFormat(this).prompts(path, key));
             case LORA_TARGETS -> loraTargets(key, training.argument().orElse("all-linear"));
             case LANES -> Optional.of(plain(cluster().executors() * lanesPerExecutor(), key));
             case THREADS -> Optional.of(plain(Math.max(1, cluster().cores() / lanesPerExecutor()), key));
@@ -116,10 +116,7 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
     }
 
     private Optional<YamlNode> trainedWeights() {
-        int phases = node("phases").orElse(null) instanceof YamlNode.Items all
-                ? all.items().size()
-                : 1;
-        String last = "phases[%d]".formatted(phases - 1);
+        String last = lastPhase();
         return node(last + ".composer.weights")
                 .filter(weights -> names(last + ".rewards").isEmpty())
                 .map(YamlNode::copy);
@@ -128,15 +125,21 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
     /** Infers the column mapping of files, a table or a rollout query; empty if no source is set. */
     private Optional<YamlNode> columns(Undecided key) {
         Optional<Map<String, String>> found =
-                path(key).map(path -> dataContext().columns(path, siblingValue("format", key)));
+                path(key).map(path -> columnsContext(key).columns(path, siblingValue("format", key)));
         if (found.isEmpty() && key.record().values().containsKey("sql")) {
             found = Optional.of(columnsOfRows(siblingValue("sql", key), key));
         }
         return found.map(roles -> {
             Map<String, YamlNode> columns = new LinkedHashMap<>();
             roles.forEach((role, column) -> columns.put(role, text(column, key)));
-            return new YamlNode.Mapping(columns, location(key));
+            // The model's user has stated them once, so they are not questioned as detected ones are.
+            boolean isKept = roles instanceof KeptColumns;
+            return new YamlNode.Mapping(columns, isKept ? Term.DEFAULT_OF.of(key.key()) : location(key));
         });
+    }
+
+    private ResolutionContext columnsContext(Undecided key) {
+        return dataContext().keepingColumns(new InheritedFormat(this).columns(key));
     }
 
     ResolutionContext dataContext() {
@@ -169,7 +172,7 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
         }
         boolean isNamed = siblingValue("name", key).isBlank() != sql.isBlank();
         // Setting both or neither of name and sql is rejected later, when the record is read.
-        return isNamed ? dataContext().columnsOfTable(siblingValue("name", key), sql) : Map.of();
+        return isNamed ? columnsContext(key).columnsOfTable(siblingValue("name", key), sql) : Map.of();
     }
 
     private static String siblingValue(String other, Undecided key) {
@@ -222,6 +225,12 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
     /** Returns the path of the phase that contains a key, such as {@code phases[0]}. */
     static String phase(Undecided key) {
         return key.path().substring(0, key.path().indexOf(']') + 1);
+    }
+
+    /** Returns the path of the last phase. */
+    String lastPhase() {
+        return "phases[%d]"
+                .formatted(Math.max(0, YamlPath.items(recipe, "phases").size() - 1));
     }
 
     /** Returns the recipe path of a phase's model, resolving a copy to its original. */
@@ -283,16 +292,6 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
                 .flatMap(node -> node instanceof YamlNode.Scalar value && !value.missing()
                         ? Optional.of(value.text())
                         : Optional.empty());
-    }
-
-    private YamlNode prompts(String model, Undecided key) {
-        boolean hasOwnTemplate = key.record().values().get("chat-template") instanceof YamlNode.Scalar template
-                && !template.missing()
-                && !template.text().isEmpty();
-        return context.guidance(model)
-                .flatMap(saved -> YamlPath.child(RecipeReader.parsed(model, StoredPrompts.write(saved)), "prompts"))
-                .orElseGet(() ->
-                        plain(hasOwnTemplate || context.checkpoint(model).hasChatTemplate() ? "chat" : "plain", key));
     }
 
     private static YamlNode.Scalar plain(Object value, Undecided key) {

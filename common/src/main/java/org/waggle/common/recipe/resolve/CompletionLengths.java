@@ -1,5 +1,6 @@
 package org.waggle.common.recipe.resolve;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
@@ -10,8 +11,9 @@ import org.waggle.common.recipe.yaml.YamlPath;
 import org.waggle.common.storage.Json;
 
 /**
- * Adjusts {@code max-tokens} of the samplers and evaluators of a completed recipe, including evaluators that were added
- * by default. Evaluators then inherit the {@link CompletionLimits} of training, where they have a default.
+ * Adjusts the defaults of {@code max-tokens} and {@code stop} in the samplers and evaluators of a completed recipe. A
+ * sampler inherits the {@link CompletionLimits} of its model, whether an earlier run or an earlier supervised phase has
+ * trained it. Evaluators follow the last sampler, or else the model.
  *
  * @param recipe reads the recipe
  * @param requested the value of {@link Setting#MAX_TOKENS}; without it, a default is capped at half the context length
@@ -21,15 +23,36 @@ record CompletionLengths(AutoValues recipe, Optional<YamlNode> requested) {
     private static final String INHERITED = "as in training";
 
     void adjust() {
-        for (int i = 0; i < recipe.names("phases").size(); i++) {
-            String model = recipe.at("phases[" + i + "].model").orElse("");
-            int trained = recipe.at("models." + model + ".path")
-                    .map(path -> recipe.context().checkpoint(path).trainedTokens())
-                    .orElse(0);
-            adjust("phases[" + i + "].sampler", trained);
+        int phases = recipe.names("phases").size();
+        for (int i = 0; i < phases; i++) {
+            adjust(phase(i) + ".sampler", trained(recipe.model(phase(i)), i));
         }
-        CompletionLimits.of(recipe.recipe()).ifPresent(limits -> inherit("evaluators", limits));
-        adjust("evaluators", 0);
+        Optional<CompletionLimits> sampled = CompletionLimits.of(recipe.recipe());
+        sampled.ifPresent(limits -> inherit("evaluators", limits));
+        adjust(
+                "evaluators",
+                sampled.isPresent() ? Optional.empty() : trained(recipe.model(recipe.lastPhase()), phases));
+    }
+
+    /** Returns the limits that a model has after so many phases, as far as they suit this recipe's completions. */
+    private Optional<CompletionLimits> trained(String model, int phases) {
+        Optional<CompletionLimits> limits =
+                new InheritedFormat(recipe).of(model).flatMap(TrainedFormat::limits);
+        for (int i = 0; i < phases; i++) {
+            if (recipe.model(phase(i)).equals(model)) {
+                limits = CompletionLimits.afterData(
+                        limits, recipe.at(phase(i) + ".name").flatMap(recipe.context()::limitsOfData));
+            }
+        }
+        if (!CompletionLimits.hasEnvironment(recipe.recipe())) {
+            return limits.filter(own -> !own.ofEpisodes());
+        }
+        // An episode needs room for a whole reply, but a reply's stop string could cut off a tool call.
+        return limits.map(own -> own.ofEpisodes() ? own : new CompletionLimits(own.maxTokens(), List.of(), true));
+    }
+
+    private static String phase(int index) {
+        return "phases[" + index + "]";
     }
 
     private void inherit(String path, CompletionLimits limits) {
@@ -49,6 +72,10 @@ record CompletionLengths(AutoValues recipe, Optional<YamlNode> requested) {
             settings.values().put(KEY, new YamlNode.Scalar(length, false, Term.AUTO_OF.of(key)));
             recipe.context().decided(key, length, INHERITED);
         }
+        inheritStop(settings, path, limits);
+    }
+
+    private void inheritStop(YamlNode.Mapping settings, String path, CompletionLimits limits) {
         if (!limits.stop().isEmpty() && isDefault(settings, CompletionLimits.STOP)) {
             String key = path + "." + CompletionLimits.STOP;
             settings.values().put(CompletionLimits.STOP, limits.stopNode(Term.AUTO_OF.of(key)));
@@ -60,12 +87,14 @@ record CompletionLengths(AutoValues recipe, Optional<YamlNode> requested) {
         return YamlPath.child(settings, key).orElseThrow().place().equals(Term.DEFAULT_OF.of(key));
     }
 
-    /** {@code trained} is the length that the model was trained to write, which a default must not cut off. */
-    private void adjust(String path, int trained) {
+    /** A default must not cut off what the model was {@code trained} to write, nor let it write on. */
+    private void adjust(String path, Optional<CompletionLimits> trained) {
         if (recipe.node(path).orElse(null) instanceof YamlNode.Mapping mapping) {
-            int needed = CompletionLimits.hasLabels(mapping) ? 0 : trained;
+            Optional<CompletionLimits> needed = trained.filter(any -> !CompletionLimits.hasLabels(mapping));
+            Optional<CompletionLimits> own = needed.filter(any -> CompletionLimits.hasLimits(mapping));
+            own.ifPresent(limits -> inheritStop(mapping, path, limits));
             if (mapping.values().get(KEY) instanceof YamlNode.Scalar length && !SettingOverrides.isFromSet(length)) {
-                int least = CompletionLimits.hasLimits(mapping) ? needed : 0;
+                int least = own.map(CompletionLimits::maxTokens).orElse(0);
                 mapping.values().put(KEY, requested.orElseGet(() -> fitted(length, path + "." + KEY, least)));
             }
             mapping.values().keySet().forEach(key -> adjust(path + "." + key, needed));

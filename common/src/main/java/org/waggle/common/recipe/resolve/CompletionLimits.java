@@ -41,12 +41,34 @@ public record CompletionLimits(int maxTokens, List<String> stop, boolean ofEpiso
      * @param model the name of a model or of a node
      */
     public static Optional<CompletionLimits> ofRun(String source, String yaml, String model) {
+        return isMainModel(source, yaml, model) ? of(RecipeReader.parsed(source, yaml)) : Optional.empty();
+    }
+
+    /** Returns whether a model or a node is the one that a run's last phase trains. */
+    public static boolean isMainModel(String source, String yaml, String model) {
         YamlNode recipe = RecipeReader.parsed(source, yaml);
-        boolean isOther = YamlPath.at(recipe, "models")
+        return model.equals(trainedLast(recipe))
+                || YamlPath.at(recipe, "models")
                         .flatMap(models -> YamlPath.child(models, model))
-                        .isPresent()
-                && !model.equals(trainedLast(recipe));
-        return isOther ? Optional.empty() : of(recipe);
+                        .isEmpty();
+    }
+
+    /**
+     * Returns a model's limits after supervised training.
+     *
+     * @param before its limits until then
+     * @param ofData those that the completions need, if the usual ones do not suffice
+     */
+    public static Optional<CompletionLimits> afterData(
+            Optional<CompletionLimits> before, Optional<CompletionLimits> ofData) {
+        return ofData.map(data -> before.filter(own -> !own.ofEpisodes)
+                        .map(own -> own.covering(data))
+                        .orElse(data))
+                .or(() -> before);
+    }
+
+    static boolean hasEnvironment(YamlNode recipe) {
+        return !List.of("", "none").contains(type(recipe, "environment"));
     }
 
     /**
@@ -58,13 +80,12 @@ public record CompletionLimits(int maxTokens, List<String> stop, boolean ofEpiso
                 .filter(phase -> YamlPath.text(phase, "model").equals(trainedLast(recipe)))
                 .filter(phase -> settings(phase).isPresent())
                 .toList();
-        boolean hasEnvironment = !List.of("", "none").contains(type(recipe, "environment"));
         return Stream.concat(
                         sampling.stream(),
                         sampling.stream().filter(phase -> List.of("", "recipe").contains(type(phase, "task"))))
                 .reduce((earlier, later) -> later)
                 .flatMap(CompletionLimits::settings)
-                .map(settings -> read(settings, hasEnvironment))
+                .map(settings -> read(settings, hasEnvironment(recipe)))
                 // Invalid limits must be reported at the phase, not at an evaluator that copied them.
                 .filter(limits -> limits.maxTokens >= 1 && !limits.stop.contains(""));
     }

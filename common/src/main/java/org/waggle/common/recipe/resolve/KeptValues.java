@@ -24,6 +24,9 @@ record KeptValues(BegunRun run, Optional<YamlNode> stored, Optional<YamlNode> gi
     /** Each run of a series has its own seed, and follows the cluster, the data and the wishes of its own day. */
     private static final Pattern OF_EACH_RUN = Pattern.compile("seed|engine|trackers|(.*\\.)?task\\.(format|columns)");
 
+    /** The names in these maps come from the model or the data, so an automatic one is kept or replaced as a whole. */
+    private static final Pattern OF_NAMES = Pattern.compile(".*\\.(prompts\\.variables|columns)");
+
     private static final Pattern NUMBER = Pattern.compile("-?\\d+(\\.\\d+)?([eE][-+]?\\d{1,3})?");
 
     /** Reads the trees of a whole run. */
@@ -55,7 +58,8 @@ record KeptValues(BegunRun run, Optional<YamlNode> stored, Optional<YamlNode> gi
                 || (run.isOfSeries() && OF_EACH_RUN.matcher(path).matches())) {
             return own;
         }
-        if (own instanceof YamlNode.Mapping keys && type(own).equals(type(stored.get()))) {
+        boolean isWhole = !isStated(own) && OF_NAMES.matcher(path).matches();
+        if (own instanceof YamlNode.Mapping keys && !isWhole && type(own).equals(type(stored.get()))) {
             keys.values().replaceAll((key, value) -> below(key).in(value, RecordReader.below(path, key)));
             return own;
         }

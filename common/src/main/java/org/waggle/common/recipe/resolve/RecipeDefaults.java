@@ -49,10 +49,13 @@ record RecipeDefaults(RecipeSchema schema, RecordReader records, ResolutionConte
         RecordReader.requireKnown(Recipe.class, recipe, "");
         requireEssentials(source, recipe);
         YamlNode nodes = recipe.values().remove(NODES);
+        AutoValues choices = new AutoValues(recipe, schema, records, context);
+        InheritedFormat inherited = new InheritedFormat(choices);
+        List<String> partlyStated = inherited.partlyStated();
         complete(Recipe.class, recipe, "", recipe);
+        partlyStated.forEach(inherited::complete);
         followGpusInPrecision(recipe);
         followAutomaticLanes(recipe);
-        AutoValues choices = new AutoValues(recipe, schema, records, context);
         new CompletionLengths(choices, settings.of(Setting.MAX_TOKENS).map(SetOption::value)).adjust();
         new ImpliedDefaults(choices, settings).apply();
         new StopTokens(choices).adjust();

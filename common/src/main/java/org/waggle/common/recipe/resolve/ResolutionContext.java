@@ -10,7 +10,6 @@ import java.util.function.Supplier;
 import org.waggle.common.data.Choice;
 import org.waggle.common.data.Precision;
 import org.waggle.common.recipe.EngineRecipe;
-import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Recipe;
 
 /** Provides information about the cluster, models and data, for resolving a recipe's {@code auto} keys. */
@@ -40,7 +39,7 @@ public interface ResolutionContext {
      * @param isAdapter whether the folder holds an adapter; the numbers then describe its base model
      * @param defaultTokens cap on the default of {@code max-tokens}: half the context length, or a diffusion model's
      *     default number of steps; {@link Integer#MAX_VALUE} for an encoder
-     * @param trainedTokens the length that its completions could reach in earlier training; 0 if that is unknown
+     * @param format how it was prompted in earlier training
      * @param loraTargets gives the module names for a selection such as {@code all-linear}
      * @param missingStop gives the token with which its chat template ends a turn, if generation does not stop at it
      */
@@ -51,7 +50,7 @@ public interface ResolutionContext {
             boolean isDecoder,
             boolean isAdapter,
             int defaultTokens,
-            int trainedTokens,
+            TrainedFormat format,
             Function<String, List<String>> loraTargets,
             Supplier<Optional<String>> missingStop) {}
 
@@ -67,11 +66,11 @@ public interface ResolutionContext {
     /** Returns the metadata of the model in a folder. */
     Checkpoint checkpoint(String folder);
 
-    /**
-     * Returns the classifier-free guidance settings saved with the diffusion model in a folder; empty if it was trained
-     * with the default guidance.
-     */
-    Optional<PromptRecipe> guidance(String folder);
+    /** Returns the format of a model that is to be evaluated in place of the one that the recipe trains, if any. */
+    Optional<TrainedFormat> evaluated();
+
+    /** Returns the limits that a supervised phase's completions need; empty if they are short, or yet to be read. */
+    Optional<CompletionLimits> limitsOfData(String phase);
 
     /** Returns the folder of the model that a run or series has produced; any other model is returned unchanged. */
     String resultOf(String model);
@@ -81,6 +80,9 @@ public interface ResolutionContext {
 
     /** Returns a context that reads datasets as the given models need them, which depends on the models' media type. */
     ResolutionContext forModels(List<String> folders);
+
+    /** Returns a context whose inferred columns follow those of a model's earlier training, where the data has them. */
+    ResolutionContext keepingColumns(Map<String, String> trained);
 
     /** Returns the number of training rows at a path, if that is known without reading them. */
     OptionalLong rows(String path, String format);

@@ -3,6 +3,7 @@ package org.waggle.common.recipe.resolve;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.migration.RecipeMigration;
@@ -24,6 +25,12 @@ public final class StoredPrompts {
     /** Returns the settings as YAML with the single key {@code prompts}. */
     public static String write(PromptRecipe prompts) {
         return YamlText.of(Map.of(KEY, new RecipeWriter(new ComponentRegistry()).value(PromptRecipe.class, prompts)));
+    }
+
+    /** Returns the settings for a message. */
+    public static String shown(PromptRecipe prompts) {
+        YamlNode written = RecipeReader.parsed(KEY, write(prompts));
+        return OneLine.of(YamlText.shown(YamlPath.child(written, KEY).orElseThrow()));
     }
 
     /**

@@ -8,12 +8,14 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.resolve.ResolutionContext.Checkpoint;
 
 class AutoLearningRateTest {
     private static double rate(String argument, int width, boolean isDecoder, boolean isAdapted) {
-        Checkpoint model =
-                new Checkpoint(100_000_000, true, width, isDecoder, false, 512, 0, any -> List.of(), Optional::empty);
+        TrainedFormat format = new TrainedFormat(new PromptRecipe.Plain());
+        Checkpoint model = new Checkpoint(
+                100_000_000, true, width, isDecoder, false, 512, format, any -> List.of(), Optional::empty);
         return new AutoLearningRate(
                         Optional.of(argument).filter(text -> !text.isEmpty()), Optional.of(model), isAdapted)
                 .value()

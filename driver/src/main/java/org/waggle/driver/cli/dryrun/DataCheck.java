@@ -28,6 +28,7 @@ import org.waggle.driver.run.preflight.RecipeWarnings;
 import org.waggle.driver.run.preflight.RewardCheck;
 import org.waggle.driver.run.preflight.ScoringContexts;
 import org.waggle.driver.run.resolve.LazySpark;
+import org.waggle.driver.run.resolve.LongReplies;
 import org.waggle.driver.train.phase.PhaseExamples;
 import org.waggle.driver.train.phase.PhaseTasks;
 import org.waggle.executor.call.guard.Guarded;
@@ -95,9 +96,9 @@ public record DataCheck(LazySpark spark, Storage storage, Log log, Extent extent
         return all;
     }
 
-    /** Returns the lengths of the rows that {@link #read} has seen. */
-    public RowLengths lengths(Recipe recipe) {
-        return RowLengths.of(recipe, storage, this::folder);
+    /** Returns the lengths of the rows that {@link #read} has seen, with the recipe that their replies need. */
+    public RowLengths lengths(Recipe recipe, LongReplies replies) {
+        return RowLengths.of(replies.recipe(recipe, storage, this::folder).orElse(recipe), storage, this::folder);
     }
 
     /** Takes the name of the phase that has the dataset, which is empty for the recipe's. */

@@ -17,6 +17,7 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.RolloutsRecipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Log;
+import org.waggle.driver.run.input.InitialFormat;
 import org.waggle.driver.run.memory.MemoryReport;
 import org.waggle.driver.run.memory.PlacedRun;
 import org.waggle.driver.run.memory.estimate.JudgePlan;
@@ -73,6 +74,7 @@ public final class RunPlan {
                 .flatMap(part -> Models.ofNodes(part, storage).stream())
                 .forEach(model -> model.hints().forEach(log::warn));
         new JudgePlan(recipe, storage).hints().forEach(log::warn);
+        new InitialFormat(recipe, storage).warnings().forEach(log::warn);
     }
 
     /**

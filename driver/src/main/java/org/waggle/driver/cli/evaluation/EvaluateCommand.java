@@ -283,6 +283,7 @@ public final class EvaluateCommand implements Runnable {
                 : RecipeOptions.read(
                         new RecipeText(recipe.toString(), TextFiles.read(recipe)),
                         overrides,
-                        spark.resolutionContext(lazy));
+                        spark.resolutionContext(lazy)
+                                .evaluating(choice.read(spark.storage(), source).format()));
     }
 }

@@ -49,7 +49,7 @@ record FlagRecipe(
      * @param overrides {@code PATH=VALUE}, which take precedence over the flags
      */
     Evaluation.Inputs inputs(List<String> overrides) {
-        SamplingSettings settings = flags.settings(model.spec());
+        SamplingSettings settings = flags.settings(model, context.storage());
         Optional<Sampler> search = flags.sampler(context, model.spec(), settings);
         YamlNode.Mapping root = flags.taskAndRewards();
         root.values().putAll(((YamlNode.Mapping) RecipeReader.parsed(SOURCE, otherKeys(settings, search))).values());

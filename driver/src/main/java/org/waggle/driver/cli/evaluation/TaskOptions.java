@@ -23,6 +23,7 @@ import org.waggle.common.recipe.yaml.YamlPath;
 import org.waggle.common.spi.Evaluator;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Sampler;
+import org.waggle.common.storage.Storage;
 import org.waggle.driver.cli.option.EnvironmentOption;
 import org.waggle.driver.cli.option.GenerationOptions;
 import org.waggle.driver.cli.option.ModelOptions;
@@ -163,12 +164,17 @@ final class TaskOptions {
     }
 
     /** Returns the sampling settings. As in training, a completion gets at most half the context by default. */
-    SamplingSettings settings(ModelSpec model) {
-        GenerationSettings generation = GenerationSettings.of(model.files());
+    SamplingSettings settings(InferenceModel model, Storage storage) {
+        ModelSpec spec = model.spec();
+        boolean hasLabels = sampler != null && new SamplerSpec("--sampler", sampler, "", "").hasLabels(storage);
         SamplingSettings settings = environment.isGiven()
                 ? sampling.ofEpisodes(model, 1)
-                : sampling.settings(generation, model.text().maxPositions() / 2, 1);
-        generation.ignoredByEvaluation(settings).ifPresent(ModelOptions::printHint);
+                : sampling.settings(
+                        spec,
+                        model.limitsOfTurns().filter(any -> !hasLabels),
+                        spec.text().maxPositions() / 2,
+                        1);
+        GenerationSettings.of(spec.files()).ignoredByEvaluation(settings).ifPresent(ModelOptions::printHint);
         return settings;
     }
 

@@ -182,8 +182,11 @@ public final class GenerateCommand implements Callable<Integer> {
     private void complete(InferenceModel saved, List<Problem> problems, InferencePlan plan) {
         SlotPlanner plain = slots.planner(plan, Workload.TEXTS);
         try (InferenceGenerator open = open(isChat ? saved.chat(system, Map.of()) : saved.plain())) {
-            SamplingSettings settings =
-                    sampling.settings(open.generation(), open.remainingContext(problems), search.areGiven() ? 1 : 0);
+            SamplingSettings settings = sampling.settings(
+                    saved.spec(),
+                    saved.limitsOfTurns().filter(any -> !search.hasLabels()),
+                    open.remainingContext(problems),
+                    search.areGiven() ? 1 : 0);
             open.generation().ignoredBy(settings).ifPresent(ModelOptions::printHint);
             Seed draws = new Seed(seed).at("generate");
             if (search.areGiven()) {
@@ -253,7 +256,7 @@ public final class GenerateCommand implements Callable<Integer> {
         try (LazySpark spark = new SparkOptions().lazily("generate");
                 InferenceGenerator open = open(saved.chat(system, Map.of()))) {
             Seed draws = new Seed(seed).at("generate");
-            SamplingSettings settings = sampling.ofEpisodes(open.policy().spec(), 0);
+            SamplingSettings settings = sampling.ofEpisodes(saved, 0);
             open.generation().ignoredBy(settings).ifPresent(ModelOptions::printHint);
             EpisodeRunner runner = named.runner(spark);
             printEpisodes(guided(

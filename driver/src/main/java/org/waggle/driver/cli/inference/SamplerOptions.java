@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
 import org.waggle.driver.cli.option.SparkOptions;
+import org.waggle.driver.cli.option.Storages;
 import org.waggle.driver.run.resolve.SamplerSpec;
 import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.score.SamplerRunner;
@@ -27,6 +28,10 @@ final class SamplerOptions {
 
     boolean areGiven() {
         return sampler != null || !reward.isEmpty();
+    }
+
+    boolean hasLabels() {
+        return sampler != null && new SamplerSpec("--sampler", sampler, "", "").hasLabels(Storages.open());
     }
 
     /** Reads and validates {@code --sampler} and {@code --reward}; see {@link SamplerSpec#read}. */

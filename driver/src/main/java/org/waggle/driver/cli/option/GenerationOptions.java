@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.SamplingSettings;
@@ -11,9 +12,10 @@ import org.waggle.common.recipe.resolve.CompletionLimits;
 import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.unread.GenerationSettings;
 import org.waggle.executor.rollout.inference.EpisodeRunner;
+import org.waggle.executor.rollout.inference.InferenceModel;
 import picocli.CommandLine.Option;
 
-/** Sampling options of the commands that generate. Defaults come from {@code generation_config.json}. */
+/** Sampling options of the commands that generate. Defaults come from training, else from the model's files. */
 public final class GenerationOptions {
     @Option(
             names = "--temperature",
@@ -53,26 +55,32 @@ public final class GenerationOptions {
     @Option(
             names = "--stop",
             paramLabel = "TEXT",
-            description = "Stop sequence, excluded from the completion; may be repeated (default: the model's).")
+            description = "Stop sequence, excluded from the completion; may be repeated, and '' is none (default: the"
+                    + " model's).")
     private List<String> stop = List.of();
 
     /**
      * Resolves the sampling settings.
      *
-     * @param generation the model's defaults
+     * @param trained the limits of the model's training, if they apply
      * @param room the most tokens that a completion gets unless an option says otherwise
      * @param usual temperature if no option sets one and the model does not enable {@code do_sample}
      */
-    public SamplingSettings settings(GenerationSettings generation, int room, double usual) {
-        return withLength(generation, fitting(generation, room), usual);
+    public SamplingSettings settings(ModelSpec model, Optional<CompletionLimits> trained, int room, double usual) {
+        GenerationSettings generation = GenerationSettings.of(model.files());
+        int length = trained.map(CompletionLimits::maxTokens)
+                .orElse(generation.values().path("max_new_tokens").asInt(CompletionLimits.USUAL_TOKENS));
+        return withLimits(generation, Math.max(1, Math.min(room, length)), trained, usual);
     }
 
     /**
      * Returns the sampling settings for multi-turn episodes, with {@code usual} as the fallback temperature. Ignores
      * the model's own completion limit, which leaves no room for the environment's observations.
      */
-    public SamplingSettings ofEpisodes(ModelSpec model, double usual) {
-        return withLength(GenerationSettings.of(model.files()), EpisodeRunner.defaultMaxTokens(model), usual);
+    public SamplingSettings ofEpisodes(InferenceModel model, double usual) {
+        Optional<CompletionLimits> trained = model.limitsOfEpisodes();
+        int length = trained.map(CompletionLimits::maxTokens).orElse(EpisodeRunner.defaultMaxTokens(model.spec()));
+        return withLimits(GenerationSettings.of(model.spec().files()), length, trained, usual);
     }
 
     /**
@@ -80,7 +88,7 @@ public final class GenerationOptions {
      * {@code usual}.
      */
     public SamplingSettings ofSteps(int usual) {
-        return withLength(GenerationSettings.of(Map.of()), usual, 1);
+        return withLimits(GenerationSettings.of(Map.of()), usual, Optional.empty(), 1);
     }
 
     /** Returns whether any sampling option is set. */
@@ -88,7 +96,11 @@ public final class GenerationOptions {
         return Stream.of(temperature, topK, topP, minP, maxTokens).anyMatch(Objects::nonNull) || !stop.isEmpty();
     }
 
-    private SamplingSettings withLength(GenerationSettings generation, int length, double usual) {
+    private SamplingSettings withLimits(
+            GenerationSettings generation, int length, Optional<CompletionLimits> trained, double usual) {
+        List<String> usualStop = trained.map(CompletionLimits::stop)
+                .filter(own -> !own.isEmpty())
+                .orElse(generation.stopStrings());
         JsonNode values = generation.values();
         JsonNode model = values.path("do_sample").asBoolean() ? values : values.path("");
         return new SamplingSettings(
@@ -98,11 +110,6 @@ public final class GenerationOptions {
                 minP != null ? minP : model.path("min_p").asDouble(0),
                 0,
                 maxTokens != null ? maxTokens : length,
-                stop.isEmpty() ? generation.stopStrings() : stop);
-    }
-
-    private static int fitting(GenerationSettings generation, int room) {
-        return Math.max(
-                1, Math.min(room, generation.values().path("max_new_tokens").asInt(CompletionLimits.USUAL_TOKENS)));
+                stop.isEmpty() ? usualStop : stop.equals(List.of("")) ? List.of() : stop);
     }
 }

@@ -22,6 +22,7 @@ import org.waggle.driver.cli.option.RecipeText;
 import org.waggle.driver.cli.option.SparkOptions;
 import org.waggle.driver.observe.progress.RunConsole;
 import org.waggle.driver.run.resolve.LazySpark;
+import org.waggle.driver.run.resolve.LongReplies;
 import org.waggle.driver.run.resolve.TrainingRecipes;
 import org.waggle.driver.run.series.RecipeTexts;
 import org.waggle.driver.run.series.Series;
@@ -105,12 +106,16 @@ public final class ScheduledCommand implements Callable<Integer> {
             RunConsole console = Launcher.console();
             TrainingRecipes reader =
                     new TrainingRecipes(spark.resolutionContext(cluster), warning -> console.record(warning, 0));
-            Recipe read = reading(() -> latestRun(folder(given.name()))
+            Optional<RunFolder> last = reading(() -> latestRun(folder(given.name())));
+            Recipe read = reading(() -> last
                     .map(latest -> new StoredRun(spark.storage(), latest).begun(true, console))
                     .map(begun -> reader.readToContinue(text.name(), text.text(), overrides(), begun))
                     .orElseGet(() -> reader.readIfItFits(
                             text.name(), text.text(), overrides(), run -> spark.requireGpu(cluster, run))));
-            return run(cluster, read, given, console);
+            // Later runs keep the lengths of the first, like its other values.
+            LongReplies replies =
+                    last.isEmpty() ? reader.longReplies(text.name(), text.text(), overrides()) : LongReplies.IGNORED;
+            return run(cluster, read, new RecipeTexts(given.text(), recipes::write, replies), console);
         }
     }
 
@@ -139,13 +144,13 @@ public final class ScheduledCommand implements Callable<Integer> {
         }
     }
 
-    private int run(LazySpark cluster, Recipe read, RawRecipe given, RunConsole console) {
+    private int run(LazySpark cluster, Recipe read, RecipeTexts texts, RunConsole console) {
         // Validate the series settings before anything is created.
         RecipeTexts.settings(read);
         SeriesFolder folder = folder(read.name());
         try (StopNotice notice = new StopNotice("Run the same command again to resume.");
                 JavaSparkContext context = cluster.context()) {
-            Series runs = new Series(context, folder, read, new RecipeTexts(given.text(), recipes::write), console);
+            Series runs = new Series(context, folder, read, texts, console);
             SeriesResult outcome =
                     Termination.during(new StopSignal(runs::stop), grace.period(), () -> next(context, runs, folder));
             notice.finished();

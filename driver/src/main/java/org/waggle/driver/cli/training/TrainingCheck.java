@@ -27,6 +27,7 @@ import org.waggle.driver.run.memory.RowLengths;
 import org.waggle.driver.run.memory.RowRoom;
 import org.waggle.driver.run.memory.estimate.RunMemory;
 import org.waggle.driver.run.resolve.LazySpark;
+import org.waggle.driver.run.resolve.LongReplies;
 import org.waggle.driver.run.resolve.RunResolutionContext;
 import org.waggle.driver.run.resolve.TrainingRecipes;
 import org.waggle.driver.spark.ConfiguredCluster;
@@ -49,8 +50,8 @@ record TrainingCheck(RecipeOptions recipes, SparkOptions spark, Launcher.CheckOp
         String machines;
         RowRoom room;
         try (LazySpark cluster = new LazySpark(() -> session(log), log)) {
-            read = new TrainingRecipes(resolution.scanningWith(cluster.scans()), log::warn)
-                    .readIfItFits(text.name(), text.text(), overrides, run -> requireMemory(placed(run)));
+            TrainingRecipes reader = new TrainingRecipes(resolution.scanningWith(cluster.scans()), log::warn);
+            read = reader.readIfItFits(text.name(), text.text(), overrides, run -> requireMemory(placed(run)));
             RunPlan.warnOfModels(read, storage, log);
             machines = RunPlan.hardwareChecks(read, storage, spark.conf(), log) + RunPlan.servers(read, log);
             if (!spark.isLocal() && ConfiguredCluster.statesExecutors(spark.conf())) {
@@ -59,7 +60,7 @@ record TrainingCheck(RecipeOptions recipes, SparkOptions spark, Launcher.CheckOp
                         .ifPresent(log::warn);
             }
             room = new RowRoom(
-                    tryData(cluster, read, storage, log),
+                    tryData(cluster, read, reader.longReplies(text.name(), text.text(), overrides), storage, log),
                     resolution::refitted,
                     each -> placed(RunMemory.of(each, storage)));
         }
@@ -114,13 +115,13 @@ record TrainingCheck(RecipeOptions recipes, SparkOptions spark, Launcher.CheckOp
         return spark.isLocal() && !spark.conf().contains(GpuSize.SETTING);
     }
 
-    private RowLengths tryData(LazySpark cluster, Recipe read, Storage storage, CheckLog log) {
+    private RowLengths tryData(LazySpark cluster, Recipe read, LongReplies replies, Storage storage, CheckLog log) {
         try {
             DataCheck data = new DataCheck(cluster, storage, log, options.extent());
             List<PhaseExamples> phases = data.read(read);
             write(phases);
             new TrialEpisodes(options.episodes(), storage, log).play(read, phases);
-            return data.lengths(read);
+            return data.lengths(read, replies);
         } catch (RunException e) {
             // They may explain the failure.
             if (!log.warnings().isEmpty()) {

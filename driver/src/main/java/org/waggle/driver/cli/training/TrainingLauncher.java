@@ -30,6 +30,7 @@ import org.waggle.driver.run.input.ChangedInputs;
 import org.waggle.driver.run.journal.StepListener;
 import org.waggle.driver.run.memory.estimate.RunMemory;
 import org.waggle.driver.run.resolve.LazySpark;
+import org.waggle.driver.run.resolve.LongReplies;
 import org.waggle.driver.run.resolve.RunResolutionContext;
 import org.waggle.driver.run.resolve.TrainingRecipes;
 import org.waggle.driver.spark.HadoopSettings;
@@ -132,6 +133,7 @@ final class TrainingLauncher implements Launcher<Recipe> {
         private final PartOptions parts;
         private final RawRecipe given;
         private Function<Recipe, EngineRecipe> engine = Recipe::engine;
+        private LongReplies replies = LongReplies.IGNORED;
 
         TrainingRequest(RecipeText text, PartOptions parts) {
             this.text = text;
@@ -153,12 +155,10 @@ final class TrainingLauncher implements Launcher<Recipe> {
         public Recipe resolve(LazySpark cluster) {
             RunResolutionContext resolution = spark.resolutionContext(cluster);
             engine = resolution::refitted;
+            List<String> overrides = parts.with(recipes.overrides(), storage);
+            replies = reader(resolution).longReplies(text.name(), text.text(), overrides);
             return reader(resolution)
-                    .readIfItFits(
-                            text.name(),
-                            text.text(),
-                            parts.with(recipes.overrides(), storage),
-                            run -> spark.requireGpu(cluster, run));
+                    .readIfItFits(text.name(), text.text(), overrides, run -> spark.requireGpu(cluster, run));
         }
 
         private TrainingRecipes reader(RunResolutionContext resolution) {
@@ -194,7 +194,7 @@ final class TrainingLauncher implements Launcher<Recipe> {
 
         @Override
         public void create(JavaSparkContext context, Recipe recipe, RunFolder folder) {
-            created = Optional.of(new RunSetup(context, recipe, recipes::write, engine, console)
+            created = Optional.of(new RunSetup(context, recipe, recipes::write, engine, replies, console)
                     .of(folder.root())
                     .recipe());
             RecipeSecrets.store(HadoopSettings.storage(context), folder.rawRecipe(), given.text());

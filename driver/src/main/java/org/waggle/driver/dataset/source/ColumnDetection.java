@@ -1,10 +1,11 @@
 package org.waggle.driver.dataset.source;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.waggle.driver.dataset.format.DatasetFormats;
+import org.waggle.driver.dataset.format.TrainedRoles;
 import org.waggle.driver.dataset.imagefolder.ImageColumns;
 import org.waggle.driver.dataset.schema.Schema;
 
@@ -18,11 +19,17 @@ record ColumnDetection(Schema schema, Consumer<List<String>> measure) {
      * Returns the column of each role, or throws a RunException if no column can be the prompt.
      *
      * @param path names the data in messages
-     * @param generatesImages whether the model generates the data's images; called only if there are some
      */
-    SortedMap<String, String> roles(String path, BooleanSupplier generatesImages) {
-        return new ImageColumns(schema)
-                .roles(path, generatesImages)
-                .orElseGet(() -> DatasetFormats.roles(schema, path, measure));
+    SortedMap<String, String> roles(String path, ReadingModel model) {
+        SortedMap<String, String> inferred = DatasetFormats.inferred(schema);
+        Optional<SortedMap<String, String>> detected = new ImageColumns(schema)
+                .roles(path, model.generatesImages())
+                .or(() -> Optional.of(inferred)
+                        .filter(roles -> TrainedRoles.prompt(roles).isPresent())
+                        .map(any -> DatasetFormats.roles(schema, path, measure)));
+        return new TrainedRoles(schema, model.trainedColumns())
+                .over(detected.orElse(inferred))
+                .or(() -> detected)
+                .orElseGet(() -> DatasetFormats.roles(schema, path));
     }
 }

@@ -3,7 +3,6 @@ package org.waggle.driver.dataset.source;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.spark.sql.SparkSession;
@@ -73,18 +72,14 @@ public record DataOrigins(SparkSession spark, Storage storage) {
         return files(path, format, finder -> finder.all(path));
     }
 
-    /**
-     * Infers the column of each role in the training data of a path.
-     *
-     * @param generatesImages whether the model generates images; called only if the data have images
-     */
-    public SortedMap<String, String> columns(String path, DataFormat format, BooleanSupplier generatesImages) {
+    /** Infers the column of each role in the training data of a path. */
+    public SortedMap<String, String> columns(String path, DataFormat format, ReadingModel model) {
         return files(path, format) instanceof DataOrigin.Rows table
-                ? TableSchemaInference.columns(table.rows(), path, generatesImages)
+                ? TableSchemaInference.columns(table.rows(), path, model)
                 : new FileSchemaInference(
                                 storage,
                                 path,
-                                generatesImages,
+                                model,
                                 Optional.of(Scans.on(spark, line -> {})),
                                 spark.sparkContext().getConf())
                         .columns(format);

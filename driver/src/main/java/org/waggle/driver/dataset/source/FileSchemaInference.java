@@ -29,15 +29,14 @@ import org.waggle.executor.prompt.task.RowTask;
  * of Parquet files.
  *
  * @param path the task's path
- * @param generatesImages whether the model generates images; called only if the data have images
  * @param scans empty to read all files in this process
  * @param settings for a local session, if Parquet files need one and there are no scans
  */
 public record FileSchemaInference(
-        Storage storage, String path, BooleanSupplier generatesImages, Optional<Scans> scans, SparkConf settings) {
+        Storage storage, String path, ReadingModel model, Optional<Scans> scans, SparkConf settings) {
     /** Creates an instance for a language model's data, which reads in this process. */
     public FileSchemaInference(Storage storage, String path) {
-        this(storage, path, () -> false, Optional.empty(), new SparkConf());
+        this(storage, path, ReadingModel.OF_TEXT, Optional.empty(), new SparkConf());
     }
 
     /**
@@ -46,7 +45,7 @@ public record FileSchemaInference(
      * @throws RunException if there are no files, or their names have no known ending
      */
     public DataFormat format() {
-        return FileTypes.of(storage, path, generatesImages);
+        return FileTypes.of(storage, path, model.generatesImages());
     }
 
     /** Returns whether a connector may read the data, so that only {@link DataOrigins#columns} knows the columns. */
@@ -83,11 +82,12 @@ public record FileSchemaInference(
                     settings,
                     path,
                     spark -> TableSchemaInference.columns(
-                            OrcRows.open(spark, path, files).all(), path, generatesImages));
+                            OrcRows.open(spark, path, files).all(), path, model));
         }
         ColumnDetection detection = detection(format, files);
-        SortedMap<String, String> roles = detection.roles(
-                path, () -> generatesImages.getAsBoolean() && !isOnlyPrompts(format, files.get(0), detection.schema()));
+        BooleanSupplier hasImages = () ->
+                model.generatesImages().getAsBoolean() && !isOnlyPrompts(format, files.get(0), detection.schema());
+        SortedMap<String, String> roles = detection.roles(path, new ReadingModel(hasImages, model.trainedColumns()));
         if (ImageColumns.NO_PROMPT.equals(roles.get(RowTask.PROMPT))) {
             ClassLabels.read(storage, format, files.get(0).getPath())
                     .promptColumn()

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.spark.SparkThrowable;
@@ -63,12 +62,12 @@ public final class TableSchemaInference {
 
     /** Returns the column of each role in a table. Reads rows only where the types do not decide. */
     public static SortedMap<String, String> columns(Dataset<Row> rows, String path) {
-        return columns(rows, path, () -> false);
+        return columns(rows, path, ReadingModel.OF_TEXT);
     }
 
-    /** As {@link #columns(Dataset, String)}, but finds the images of a table if the model generates images. */
-    public static SortedMap<String, String> columns(Dataset<Row> rows, String path, BooleanSupplier generatesImages) {
-        return detection(List.of(rows.schema()), reader -> reader.accept(rows)).roles(path, generatesImages);
+    /** As {@link #columns(Dataset, String)}, for a particular model. */
+    public static SortedMap<String, String> columns(Dataset<Row> rows, String path, ReadingModel model) {
+        return detection(List.of(rows.schema()), reader -> reader.accept(rows)).roles(path, model);
     }
 
     /** Returns the column of each role from the types alone. A JSON column counts as a list, as most are. */

@@ -5,7 +5,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.waggle.common.recipe.AdapterRecipe;
 import org.waggle.common.recipe.PromptRecipe;
-import org.waggle.common.recipe.resolve.CompletionLimits;
 import org.waggle.common.recipe.resolve.ResolutionContext.Checkpoint;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
@@ -17,7 +16,7 @@ import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.prompt.PromptInspection;
 import org.waggle.executor.prompt.image.ImageProcessor;
-import org.waggle.executor.rollout.inference.SavedLimits;
+import org.waggle.executor.rollout.inference.ModelLoader;
 
 /** What resolving a recipe finds out about its models. Each is read once, for all keys. */
 public final class ModelFacts {
@@ -51,11 +50,7 @@ public final class ModelFacts {
                     model.modality().select(text -> !text.isEncoder(), media -> false),
                     model.adapter() instanceof AdapterRecipe.Lora,
                     model.modality().samplingDefaults().maxTokens(),
-                    new SavedLimits(storage, folder.folder())
-                            .read()
-                            .filter(limits -> !limits.ofEpisodes())
-                            .map(CompletionLimits::maxTokens)
-                            .orElse(0),
+                    new ModelLoader(storage).format(folder.folder(), model),
                     selection -> new LoraSelection(model.shape(), selection).targets(warn),
                     () -> new PromptInspection(TokenizerCache.prompts(model.files(), new PromptRecipe.Plain()))
                             .endOfTurnWithoutStop());

@@ -26,16 +26,18 @@ import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.PlacementRecipe;
-import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.resolve.CompletionLimits;
 import org.waggle.common.recipe.resolve.ResolutionContext;
 import org.waggle.common.recipe.resolve.ResolutionContext.Cluster;
+import org.waggle.common.recipe.resolve.TrainedFormat;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.scan.Scans;
 import org.waggle.driver.dataset.source.DataFiles;
 import org.waggle.driver.dataset.source.DataOrigins;
 import org.waggle.driver.dataset.source.FileSchemaInference;
+import org.waggle.driver.dataset.source.ReadingModel;
 import org.waggle.driver.dataset.source.TableSchemaInference;
 import org.waggle.driver.run.memory.GpuFit;
 import org.waggle.driver.run.memory.estimate.RunMemory;
@@ -46,7 +48,6 @@ import org.waggle.driver.spark.TaskResources;
 import org.waggle.driver.train.store.RolloutTable;
 import org.waggle.executor.model.ModelSource;
 import org.waggle.executor.model.RunFolders;
-import org.waggle.executor.model.SavedSettings;
 import org.waggle.executor.prompt.task.DataFormat;
 import org.waggle.executor.prompt.task.Query;
 import org.waggle.executor.prompt.task.RowTask;
@@ -65,6 +66,9 @@ public final class RunResolutionContext implements ResolutionContext {
     private final Map<String, String> results = new LinkedHashMap<>();
     private Optional<Scans> scans = Optional.empty();
     private Function<Recipe, EngineRecipe> refit = Recipe::engine;
+    private Map<String, String> trainedColumns = Map.of();
+    private Optional<TrainedFormat> evaluated = Optional.empty();
+    private Map<String, CompletionLimits> ofData = Map.of();
 
     /**
      * Creates an instance that knows the cluster only from its settings.
@@ -115,9 +119,16 @@ public final class RunResolutionContext implements ResolutionContext {
     }
 
     @Override
-    public ResolutionContext forModels(List<String> folders) {
+    public RunResolutionContext forModels(List<String> folders) {
         RunResolutionContext copy = new RunResolutionContext(storage, settings, executors, columns, folders, warnings);
         copy.scans = scans;
+        return copy;
+    }
+
+    @Override
+    public ResolutionContext keepingColumns(Map<String, String> trained) {
+        RunResolutionContext copy = forModels(models);
+        copy.trainedColumns = trained;
         return copy;
     }
 
@@ -146,8 +157,12 @@ public final class RunResolutionContext implements ResolutionContext {
         return models.stream().anyMatch(model -> ModelFacts.generatesImages(storage, model));
     }
 
+    private ReadingModel reader() {
+        return new ReadingModel(this::generatesImages, trainedColumns);
+    }
+
     private FileSchemaInference schemaInference(String path) {
-        return new FileSchemaInference(storage, path, this::generatesImages, scans, settings);
+        return new FileSchemaInference(storage, path, reader(), scans, settings);
     }
 
     @Override
@@ -175,11 +190,30 @@ public final class RunResolutionContext implements ResolutionContext {
         return TaskResources.on(settings, PlacementRecipe.AUTO).gpusPerTask();
     }
 
+    /** Has recipes take the format of a model that is evaluated in place of theirs, and returns this context. */
+    public RunResolutionContext evaluating(TrainedFormat model) {
+        evaluated = Optional.of(model);
+        return this;
+    }
+
     @Override
-    public Optional<PromptRecipe> guidance(String folder) {
-        return new SavedSettings(
-                        storage, ModelSource.resolve(storage, folder).folder().folder())
-                .guidance();
+    public Optional<TrainedFormat> evaluated() {
+        return evaluated;
+    }
+
+    @Override
+    public Optional<CompletionLimits> limitsOfData(String phase) {
+        return Optional.ofNullable(ofData.get(phase));
+    }
+
+    /** Resolves a recipe with the limits that the data of its supervised phases need, by the phases' names. */
+    Recipe knowing(Map<String, CompletionLimits> limits, Supplier<Recipe> resolution) {
+        ofData = limits;
+        try {
+            return resolution.get();
+        } finally {
+            ofData = Map.of();
+        }
     }
 
     @Override
@@ -245,15 +279,17 @@ public final class RunResolutionContext implements ResolutionContext {
     public Map<String, String> columns(String path, String format) {
         // Cached, because it reads every row. An unknown format is reported with its line when the recipe is read.
         return dataFormat(format)
-                .map(known -> columns.computeIfAbsent(
-                        known + " " + path + models, key -> readable(columnsOfFiles(path, known))))
+                .map(known -> cached(known + " " + path, () -> columnsOfFiles(path, known)))
                 .orElse(Map.of());
+    }
+
+    private Map<String, String> cached(String data, Supplier<Map<String, String>> roles) {
+        return columns.computeIfAbsent(data + models + trainedColumns, key -> readable(roles.get()));
     }
 
     private Map<String, String> columnsOfFiles(String path, DataFormat format) {
         return schemaInference(path).needsSpark(format)
-                ? scanning(
-                        path, session -> new DataOrigins(session, storage).columns(path, format, this::generatesImages))
+                ? scanning(path, session -> new DataOrigins(session, storage).columns(path, format, reader()))
                 : schemaInference(path).columns(format);
     }
 
@@ -291,12 +327,12 @@ public final class RunResolutionContext implements ResolutionContext {
     public Map<String, String> columnsOfTable(String name, String sql) {
         String path = Table.shown(name);
         String query = Table.query(name, sql);
-        return columns.computeIfAbsent(
-                query + models,
-                asked -> readable(scanning(
+        return cached(
+                query,
+                () -> scanning(
                         path,
                         session -> TableSchemaInference.columns(
-                                TableSchemaInference.rows(session, path, query), path, this::generatesImages))));
+                                TableSchemaInference.rows(session, path, query), path, reader())));
     }
 
     @Override

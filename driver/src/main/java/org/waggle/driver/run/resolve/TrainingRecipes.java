@@ -55,6 +55,11 @@ public record TrainingRecipes(RunResolutionContext context, Consumer<Warning> lo
         }));
     }
 
+    /** Returns how a new run's recipe follows the replies in its data. The arguments are those of {@link #read}. */
+    public LongReplies longReplies(String source, String yaml, List<String> overrides) {
+        return new LongReplies(limits -> Optional.of(context.knowing(limits, () -> resolve(source, yaml, overrides))));
+    }
+
     private Recipe checked(Recipe recipe) {
         context.results().keySet().forEach(name -> UnfinishedRun.refuse(context.storage(), name));
         context.warnings().forEach(logged);

@@ -46,7 +46,8 @@ record NextRun(JavaSparkContext spark, Recipe recipe, RecipeTexts texts, SeriesH
                             skipped.isEmpty() ? "" : ", apart from skipped data (" + skipped + ")")));
         }
         Optional<SeriesResult> start = start();
-        Optional<RunSetup.Created> begun = new RunSetup(spark, recipe(start), texts.writer(), Recipe::engine, log)
+        Optional<RunSetup.Created> begun = new RunSetup(
+                        spark, recipe(start), texts.writer(), Recipe::engine, texts.replies(), log)
                 .of(
                         history.folder().run(history.next()).root(),
                         added,

@@ -4,14 +4,16 @@ import java.util.function.Function;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.ScheduledRecipe;
+import org.waggle.driver.run.resolve.LongReplies;
 
 /**
  * The texts that each run of a series stores.
  *
  * @param given the user's recipe, before defaults were applied
  * @param writer serializes a resolved recipe
+ * @param replies resolves the given recipe again for the first run, if its data have long replies
  */
-public record RecipeTexts(String given, Function<Recipe, String> writer) {
+public record RecipeTexts(String given, Function<Recipe, String> writer, LongReplies replies) {
     /**
      * Returns a recipe's settings for recurring training.
      *

@@ -37,7 +37,8 @@ class ImageLookTest {
     private Path folder;
 
     private FileSchemaInference look() {
-        return new FileSchemaInference(storage, folder.toString(), () -> true, Optional.empty(), new SparkConf());
+        return new FileSchemaInference(
+                storage, folder.toString(), new ReadingModel(() -> true, Map.of()), Optional.empty(), new SparkConf());
     }
 
     private ImageLayout layout() {

@@ -15,6 +15,7 @@ import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Quantization;
 import org.waggle.common.recipe.resolve.CompletionLimits;
 import org.waggle.common.recipe.resolve.StoredPrompts;
+import org.waggle.common.recipe.resolve.TrainedFormat;
 import org.waggle.executor.engine.Activations;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.LogitRules;
@@ -63,6 +64,21 @@ public record InferenceModel(
         }
         Optional.ofNullable(limits).ifPresent(known -> files.put(SavedSettings.LIMITS_FILE, known.write()));
         return files;
+    }
+
+    /** Returns how the model was prompted in training, with any overrides. */
+    public TrainedFormat format() {
+        return new TrainedFormat(spec().prompts(), columns, Optional.ofNullable(limits));
+    }
+
+    /** Returns the limits of training for single turns; empty if they are unknown, or were those of episodes. */
+    public Optional<CompletionLimits> limitsOfTurns() {
+        return Optional.ofNullable(limits).filter(own -> !own.ofEpisodes());
+    }
+
+    /** Returns the limits of training for episodes; empty if it had none. */
+    public Optional<CompletionLimits> limitsOfEpisodes() {
+        return Optional.ofNullable(limits).filter(CompletionLimits::ofEpisodes);
     }
 
     /** Returns the stop strings of the model's generation settings. */

@@ -8,6 +8,7 @@ import org.waggle.common.recipe.ModelRecipe;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.resolve.RecipeReader;
+import org.waggle.common.recipe.resolve.TrainedFormat;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
@@ -42,8 +43,8 @@ public record ModelLoader(Storage storage) {
                     "Cannot use %s: model_type %s is an encoder, which cannot generate text, and its config.json names no ForSequenceClassification class (train a head in a reward-model or verifier phase)",
                     source, ClassifierConfig.of(model.spec().files()).modelType());
         }
-        SavedSettings saved = new SavedSettings(storage, folder);
-        ModelSpec spec = model.spec().with(saved.prompts(model.spec()));
+        TrainedFormat trained = format(folder, model.spec());
+        ModelSpec spec = model.spec().with(trained.prompts());
         // A run logged the hints about its own model when it began.
         ModelSource named = ModelSource.resolve(storage, source);
         List<Warning> hints =
@@ -51,8 +52,14 @@ public record ModelLoader(Storage storage) {
         return new InferenceModel(
                 new Model(spec, model.weights(), model.base(), hints),
                 precision(source),
-                saved.columns(),
-                new SavedLimits(storage, folder).read().orElse(null));
+                trained.columns(),
+                trained.limits().orElse(null));
+    }
+
+    /** Reads how the model in a folder was prompted in training, for inference and for recipes alike. */
+    public TrainedFormat format(Path folder, ModelSpec model) {
+        SavedSettings saved = new SavedSettings(storage, folder);
+        return new TrainedFormat(saved.prompts(model), saved.columns(), new SavedLimits(storage, folder).read());
     }
 
     /** Reads a model for a recipe's evaluators, with that recipe's prompt settings and image sizes. */

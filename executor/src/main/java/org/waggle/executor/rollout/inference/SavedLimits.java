@@ -2,7 +2,9 @@ package org.waggle.executor.rollout.inference;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
@@ -13,8 +15,9 @@ import org.waggle.executor.model.ModelFolder;
 import org.waggle.executor.model.SavedSettings;
 
 /**
- * Where a model's completions ended in training. An export has them in a file, and a checkpoint in its run's recipe. A
- * dataset's snapshot has that file too, if its completions need more than the usual limit.
+ * Where a model's completions ended in training. An export has them in a file, and a checkpoint in its run's recipe,
+ * or else from the model that the run started from. A dataset's snapshot has that file too, if its completions need
+ * more than the usual limit.
  *
  * @param folder that of a model or a snapshot
  */
@@ -26,7 +29,24 @@ public record SavedLimits(Storage storage, Path folder) {
 
     /** Stores limits in the folder. */
     public void write(CompletionLimits limits) {
-        storage.replace(file(), limits.write().getBytes(StandardCharsets.UTF_8));
+        write(file(), limits);
+    }
+
+    /**
+     * Stores the limits of this folder's model with a run that starts from it, and may outlast it. They count only if
+     * the run samples nothing, so they leave room for supervised completions of the usual length.
+     *
+     * @param context gives the model's context length
+     */
+    public void passTo(RunFolder run, IntSupplier context) {
+        read().ifPresent(limits -> {
+            int usual = Math.min(CompletionLimits.USUAL_TOKENS, context.getAsInt() / 2);
+            write(run.initialLimits(), limits.covering(new CompletionLimits(usual, List.of(), false)));
+        });
+    }
+
+    private void write(Path file, CompletionLimits limits) {
+        storage.replace(file, limits.write().getBytes(StandardCharsets.UTF_8));
     }
 
     private Optional<CompletionLimits> ofRun(RunFolder run) {
@@ -37,7 +57,10 @@ public record SavedLimits(Storage storage, Path folder) {
                 .map(sampled -> ofData.filter(any -> CompletionLimits.isSupervisedIn(source, recipe))
                         .map(sampled::covering)
                         .orElse(sampled))
-                .or(() -> ofData);
+                .or(() -> CompletionLimits.afterData(
+                        in(run.initialLimits())
+                                .filter(any -> CompletionLimits.isMainModel(source, recipe, folder.getName())),
+                        ofData));
     }
 
     private Optional<CompletionLimits> ofData(RunFolder run) {
@@ -48,7 +71,11 @@ public record SavedLimits(Storage storage, Path folder) {
     }
 
     private Optional<CompletionLimits> inFile() {
-        return Optional.of(file())
+        return in(file());
+    }
+
+    private Optional<CompletionLimits> in(Path path) {
+        return Optional.of(path)
                 .filter(storage::exists)
                 .map(file -> CompletionLimits.read(
                         Storage.shown(file), new String(storage.read(file), StandardCharsets.UTF_8)));

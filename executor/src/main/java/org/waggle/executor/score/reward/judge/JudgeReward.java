@@ -110,7 +110,9 @@ public record JudgeReward(
         @Doc("Rubric prompt template with the placeholders {prompt} and {question}; empty for the built-in one.")
         String criteriaPrompt,
 
-        @Default("auto") @Doc("Prompt format of a local judge: chat, plain, or auto (chat if it has a chat template).")
+        @Default("auto")
+        @Doc("Prompt format of a local judge: chat, plain, or auto (as in its training run, else chat if it has a chat"
+                + " template).")
         Prompting prompting,
 
         @Default("{}")

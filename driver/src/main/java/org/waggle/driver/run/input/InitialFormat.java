@@ -1,0 +1,57 @@
+package org.waggle.driver.run.input;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.recipe.ModelRecipe;
+import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.resolve.StoredPrompts;
+import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
+import org.waggle.executor.engine.TextShape;
+import org.waggle.executor.model.ModelFolder;
+import org.waggle.executor.model.ModelSource;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.prompt.ChatTemplate;
+import org.waggle.executor.rollout.inference.ReferenceModel;
+import org.waggle.executor.rollout.inference.SavedLimits;
+
+/** Relates a run to the formats in which its models were trained before. */
+public record InitialFormat(Recipe recipe, Storage storage) {
+    /** Stores the limits of the model that the run starts from, which its own model inherits. */
+    public void store(RunFolder run) {
+        if (recipe.trained() instanceof ModelRecipe.Pretrained start) {
+            ModelFolder folder = ModelSource.resolve(storage, start.path()).folder();
+            new SavedLimits(storage, folder.folder())
+                    .passTo(run, () -> folder.spec().modality().select(TextShape::maxPositions, media -> 0));
+        }
+    }
+
+    /** Warns of each teacher or reference model that was trained with prompt settings which the policy lacks. */
+    public List<Warning> warnings() {
+        return recipe.phases().stream().flatMap(this::warnings).distinct().toList();
+    }
+
+    private Stream<Warning> warnings(PhaseRecipe phase) {
+        return ReferenceModel.of(phase.reference(), recipe.engine()).stream()
+                .flatMap(reference -> warning(reference, phase.model()).stream());
+    }
+
+    private Optional<Warning> warning(ReferenceModel reference, String policy) {
+        ModelSpec other = reference.read(storage).spec();
+        PromptRecipe own = Objects.requireNonNull(recipe.model(policy)).prompts();
+        boolean isUsual = other.prompts().equals(new PromptRecipe.Chat("", Map.of()))
+                || ChatTemplate.of(other.files()).isEmpty();
+        return isUsual || other.prompts().equals(own)
+                ? Optional.empty()
+                : Optional.of(WarningKind.REFERENCE_PROMPTS_DIFFER.of(
+                        "the teacher or reference model %s was trained with prompts: %s, but gets the policy's (set models.%s.prompts to the same)"
+                                .formatted(reference.recipe().model(), StoredPrompts.shown(other.prompts()), policy)));
+    }
+}
