@@ -86,4 +86,6 @@ def test_the_tutorial_trains_routes_exports_and_schedules(spark, tmp_path, monke
     steps = map(json.loads, Path("runs/router/metrics.jsonl").read_text().splitlines())
     assert [step["phase"] for step in steps] == ["sft"] * 3 + ["grpo"] * 2
     assert Path("series/router/promoted.json").is_file()
+    (nightly,) = Path("series/router").glob("**/recipe.yaml")
+    assert "prompts: plain" in nightly.read_text()
     assert names["waggle"].Model.load("series/router").transform(names["test"], max_tokens=2).count() == 12

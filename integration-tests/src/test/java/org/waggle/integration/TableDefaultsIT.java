@@ -189,6 +189,23 @@ class TableDefaultsIT {
     }
 
     @Test
+    void rlAllowsForTheCompletionsOfAnEarlierPhaseInTheSameWay() throws IOException {
+        String keys = """
+                rewards: random
+                evaluators: {}
+                phases: [{type: sft, steps: 1}, {type: grpo, steps: 1, problems: 1, sampler: {settings: {stop: ["1"]}}}]""";
+
+        Waggle.Outcome trained = train(10, n -> "1".repeat(799), keys);
+        Waggle.Outcome shown = Waggle.run("check", folder.resolve("my.yaml").toString());
+        Waggle.Outcome edited = train(10, n -> "1".repeat(799), keys + "\nseed: 1", "--resume=auto");
+
+        assertThat(trained.code()).as(trained.err()).isZero();
+        assertThat(run().root().resolve("recipe.yaml")).content().contains("max-tokens: 1000");
+        assertThat(shown.out()).as(shown.err()).contains("max-tokens: 1000 (as in the model's training)");
+        assertThat(edited.code()).as(edited.err()).isZero();
+    }
+
+    @Test
     void aPhasesOwnRowsLoseTheQuestionsThatTheRunHoldsOut() throws IOException {
         String own = "{type: sft, steps: 1, task: {path: %s/rows.jsonl, held-out: 0}}".formatted(folder);
 

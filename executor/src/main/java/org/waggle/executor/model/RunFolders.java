@@ -23,6 +23,9 @@ import org.waggle.executor.model.peft.AdapterConfig;
  * @param storage Hadoop's file systems
  */
 public record RunFolders(Storage storage) {
+    /** The model's folder within a saved Spark ML stage. */
+    public static final String OF_STAGE = "model";
+
     /** Files that identify a model or adapter folder. */
     private static final Set<String> CONFIGURATIONS = Set.of(ModelFolder.CONFIG, AdapterConfig.FILE);
 
@@ -112,6 +115,9 @@ public record RunFolders(Storage storage) {
             return new ModelFolder(storage, modelFolder(new CheckpointStore(storage, named.getParent()), saved));
         }
         if (!choice.isMade()) {
+            if (isStage(named)) {
+                return new ModelFolder(storage, new Path(named, OF_STAGE));
+            }
             ModelSource resolved = ModelSource.resolve(storage, source);
             if (isModel(resolved.path())) {
                 return resolved.folder();
@@ -123,11 +129,14 @@ public record RunFolders(Storage storage) {
 
     /**
      * Returns the model path to write into a recipe. A run resolves to the folder of the model that it produced, and a
-     * checkpoint to that of its model; any other source is returned unchanged.
+     * checkpoint or a saved Spark ML stage to that of its model; any other source is returned unchanged.
      */
     public String forRecipe(String source) {
         Path named = storage.qualified(source);
         refuseRenamedCheckpoint(named);
+        if (isStage(named)) {
+            return Storage.shown(new Path(named, OF_STAGE));
+        }
         return isModel(named) || !(isRun(source) || isCheckpoint(named))
                 ? source
                 : Storage.shown(modelFolder(source, ModelChoice.NEWEST).folder());
@@ -174,6 +183,10 @@ public record RunFolders(Storage storage) {
                 .map(path -> path.substring(0, path.indexOf('/')))
                 .distinct()
                 .toList();
+    }
+
+    private boolean isStage(Path folder) {
+        return storage.exists(new Path(folder, "metadata")) && !isModel(folder) && isModel(new Path(folder, OF_STAGE));
     }
 
     private boolean isCheckpoint(Path folder) {

@@ -24,6 +24,7 @@ import org.waggle.driver.table.ModelWarnings;
 import org.waggle.driver.table.RunTables;
 import org.waggle.driver.table.TableModel;
 import org.waggle.executor.model.Model;
+import org.waggle.executor.model.RunFolders;
 import org.waggle.executor.model.export.ExportDtype;
 import org.waggle.executor.model.export.ModelExport;
 import org.waggle.executor.model.storage.StoredWeights;
@@ -31,7 +32,7 @@ import org.waggle.executor.model.storage.StoredWeights;
 /** Saves a {@link PolicyModel} with its weights. It can safely overwrite the path that the weights are read from. */
 final class PolicyModelWriter extends MLWriter {
     /** The model's folder within a saved stage. */
-    static final String FOLDER = "model";
+    static final String FOLDER = RunFolders.OF_STAGE;
 
     private static final String DTYPE = "dtype";
 

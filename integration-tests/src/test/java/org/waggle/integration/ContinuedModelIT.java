@@ -1,0 +1,176 @@
+package org.waggle.integration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.apache.hadoop.conf.Configuration;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.resolve.CompletionLimits;
+import org.waggle.common.recipe.resolve.RecipeReader;
+import org.waggle.common.recipe.resolve.TrainedFormat;
+import org.waggle.common.storage.Json;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.run.resolve.RunResolutionContext;
+import org.waggle.driver.table.TableModel;
+import org.waggle.driver.train.phase.PhasePlugin;
+import org.waggle.executor.prompt.task.RowTask;
+
+/** A trained model keeps its prompt format in every command that is given it. */
+@ExtendWith(SharedSpark.class)
+@Tag("slow")
+class ContinuedModelIT {
+    private static final String MODEL = Path.of("../driver/src/test/resources/reward-models/base")
+            .toAbsolutePath()
+            .normalize()
+            .toString();
+    private static final PromptRecipe PROMPTS = new PromptRecipe.Chat("Return JSON.", Map.of());
+    private static final Map<String, String> COLUMNS = Map.of("prompt", "Extract: {ticket}", "answer", "party");
+
+    /** The random model writes invalid UTF-8, which is decoded as the replacement character. */
+    private static final List<String> STOP = List.of("END", Character.toString(0xFFFD));
+
+    @TempDir
+    private static Path folder;
+
+    private static String first;
+    private static String rows;
+
+    @BeforeAll
+    static void trainAnAdapterWithAFormat() throws IOException {
+        rows = Files.write(
+                        folder.resolve("rows.jsonl"),
+                        IntStream.range(0, 8)
+                                .mapToObj(n -> "{\"ticket\": \"A table for %d.\", \"party\": \"%d\"}".formatted(n, n))
+                                .toList())
+                .toString();
+        first = folder.resolve("first").toString();
+        String recipe = """
+                models: {policy: {path: '%s', adapter: lora, prompts: {type: chat, system: Return JSON.}}}
+                task: {path: '%s', held-out: 0, columns: %s}
+                rewards: random
+                phases: [{type: grpo, steps: 1, problems: 2, sampler: {settings: {max-tokens: 4, stop: %s}}}]
+                """.formatted(MODEL, rows, Json.tree(COLUMNS), Json.tree(STOP));
+        succeeded("train", file("first.yaml", recipe), "--run", first);
+    }
+
+    @Test
+    @Tag("slice")
+    void supervisedTrainingPassesTheWholeFormatOn() {
+        String second = folder.resolve("second").toString();
+        String export = folder.resolve("second-export").toString();
+
+        String shown = succeeded(
+                "train", "--method=sft", "--steps=1", "--model=" + first, "--data=" + rows, "--run=" + second);
+        assertThat(Waggle.run("export", second, "--out", export).code()).isZero();
+
+        assertThat(shown).contains("Return JSON.", "Extract: A table for");
+        assertThat(List.of(second, export))
+                .map(ContinuedModelIT::format)
+                .containsOnly(new TrainedFormat(PROMPTS, COLUMNS, Optional.of(new CompletionLimits(256, STOP, false))));
+    }
+
+    @Test
+    void aRecipeInheritsFromACheckpointAnExportAndAnAdapter() {
+        String checkpoint = new RunFiles(Path.of(first)).checkpoint(1).toString();
+        String merged = folder.resolve("merged").toString();
+        String adapter = folder.resolve("adapter").toString();
+        Waggle.run("export", checkpoint, "--out", merged);
+        Waggle.run("export", first, "--out", adapter, "--adapter-only");
+
+        for (String model : List.of(checkpoint, checkpoint + "/policy", merged, adapter)) {
+            Recipe recipe = new RecipeReader(PhasePlugin.components(), new RunResolutionContext(storage(), SharedSpark.session().sparkContext().getConf()))
+                    .read("my.yaml", "{models: '%s', task: '%s', rewards: random}".formatted(model, rows), List.of());
+
+            assertThat(recipe.trained().prompts()).as(model).isEqualTo(PROMPTS);
+            assertThat(((RowTask) recipe.task()).columns()).as(model).isEqualTo(COLUMNS);
+            assertThat(recipe.phases().get(0).sampling().orElseThrow().stop())
+                    .as(model)
+                    .isEqualTo(STOP);
+        }
+    }
+
+    @Test
+    void aRenamedCheckpointNamesTheFolderOfItsModel() throws IOException {
+        Path copy = folder.resolve("best");
+        Files.createDirectories(copy.resolve("policy"));
+        for (String file : List.of("manifest.json", "policy/adapter_config.json")) {
+            Files.copy(new RunFiles(Path.of(first)).checkpoint(1).resolve(file), copy.resolve(file));
+        }
+
+        assertThatThrownBy(() -> format(copy.toString()))
+                .hasMessageEndingWith("it is a checkpoint (name the folder of its model, %s/policy)", copy);
+    }
+
+    @Test
+    void anEvaluationByAnotherRecipePromptsTheModelAsItWasTrained() throws IOException {
+        String recipe = "{models: {policy: {path: '%s'}}, task: {path: '%s', held-out: 4}, phases: [sft]}";
+        String open = file("open.yaml", recipe.formatted(MODEL, rows));
+        String stated = "--set=models.policy.prompts={type: chat, system: '%s'}";
+
+        String inherited = succeeded("evaluate", first, "--json", "--recipe", open);
+
+        assertThat(inherited)
+                .isEqualTo(succeeded("evaluate", first, "--json", "--recipe", open, stated.formatted("Return JSON.")))
+                .isNotEqualTo(succeeded("evaluate", first, "--json", "--recipe", open, stated.formatted("")));
+    }
+
+    @Test
+    void generateEndsWhereTrainingDid() {
+        String stopped = Waggle.run("generate", first, "Hello").out().strip();
+        String whole = Waggle.run("generate", first, "Hello", "--stop", "").out();
+
+        assertThat(stopped).doesNotContain(STOP);
+        assertThat(whole.strip()).isNotEqualTo(stopped);
+        assertThat(whole)
+                .isEqualTo(Waggle.run("generate", first, "Hello", "--stop", "", "--max-tokens=4")
+                        .out());
+    }
+
+    @Test
+    void aTeacherWithAnotherFormatIsReported() throws IOException {
+        String recipe = """
+                models: {policy: {path: '%s'}}
+                task: {path: '%s', columns: {prompt: ticket}}
+                phases: [{type: distillation, reference: {model: '%s'}}]
+                """.formatted(MODEL, rows, first);
+        String file = file("taught.yaml", recipe);
+
+        Waggle.Outcome other = Waggle.run("check", file);
+        Waggle.Outcome same = Waggle.run("check", file, "--set=models.policy.prompts.system=Return JSON.");
+
+        assertThat(other.out() + other.err()).contains("reference-prompts-differ", "system: Return JSON.");
+        assertThat(same.code()).as(same.err()).isZero();
+        assertThat(same.out() + same.err()).doesNotContain("reference-prompts-differ");
+    }
+
+    private static Storage storage() {
+        return new Storage(new Configuration());
+    }
+
+    private static TrainedFormat format(String model) {
+        return TableModel.open(SharedSpark.session(), model).model().format();
+    }
+
+    private static String file(String name, String text) throws IOException {
+        return Files.writeString(folder.resolve(name), text).toString();
+    }
+
+    private static String succeeded(String... arguments) {
+        Waggle.Outcome outcome = Waggle.spark(SharedSpark.MASTER, arguments);
+        assertThat(outcome.code()).as(outcome.err()).isZero();
+        return outcome.out();
+    }
+}
