@@ -91,7 +91,11 @@ class ContinuedModelIT {
         Waggle.run("export", first, "--out", adapter, "--adapter-only");
 
         for (String model : List.of(checkpoint, checkpoint + "/policy", merged, adapter)) {
-            Recipe recipe = new RecipeReader(PhasePlugin.components(), new RunResolutionContext(storage(), SharedSpark.session().sparkContext().getConf()))
+            Recipe recipe = new RecipeReader(
+                            PhasePlugin.components(),
+                            new RunResolutionContext(
+                                    storage(),
+                                    SharedSpark.session().sparkContext().getConf()))
                     .read("my.yaml", "{models: '%s', task: '%s', rewards: random}".formatted(model, rows), List.of());
 
             assertThat(recipe.trained().prompts()).as(model).isEqualTo(PROMPTS);

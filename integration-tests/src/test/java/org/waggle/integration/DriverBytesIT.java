@@ -86,7 +86,8 @@ class DriverBytesIT {
         try (JavaSparkContext spark = SparkSessions.open(
                 "test", "local[2]", Map.of("spark.local.dir", local.toString(), "spark.ui.enabled", "false"))) {
             Watch watch = new Watch(spark, local);
-            RunFolder run = new RunSetup(spark, recipe, any -> "name: tiny\n", Recipe::engine, LongReplies.IGNORED, line -> {})
+            RunFolder run = new RunSetup(
+                            spark, recipe, any -> "name: tiny\n", Recipe::engine, LongReplies.IGNORED, line -> {})
                     .of(new org.apache.hadoop.fs.Path(folder.resolve("run").toUri()))
                     .folder();
             RunConsole console = new RunConsole(new PrintStream(watch, true, StandardCharsets.UTF_8), Surface.LOG);

@@ -58,7 +58,8 @@ class ParquetColumnsIT {
 
     private Map<String, String> columns(Optional<Scans> scans) {
         String path = folder.resolve("data").toString();
-        return new FileSchemaInference(new Storage(new Configuration()), path, ReadingModel.OF_TEXT, scans, new SparkConf())
+        return new FileSchemaInference(
+                        new Storage(new Configuration()), path, ReadingModel.OF_TEXT, scans, new SparkConf())
                 .columns(DataFormat.PARQUET);
     }
 

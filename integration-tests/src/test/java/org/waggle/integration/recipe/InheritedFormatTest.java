@@ -87,7 +87,8 @@ class InheritedFormatTest {
         assertThat(prompts(TRAINED, "models.policy.prompts.system=''"))
                 .isEqualTo(new Chat("", CHAT.variables(), ToolFormat.HERMES));
         assertThat(prompts(TRAINED, "models.policy.prompts={variables: {effort: '1'}}"))
-                .isEqualTo(new Chat(CHAT.system(), Map.of("enable_thinking", "false", "effort", "1"), ToolFormat.HERMES));
+                .isEqualTo(
+                        new Chat(CHAT.system(), Map.of("enable_thinking", "false", "effort", "1"), ToolFormat.HERMES));
     }
 
     @Test

@@ -319,8 +319,9 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
         String input = input(table.schema());
         String output = output(table.schema());
         RowSampling draws = draws();
-        Optional<CompletionLimits> trained =
-                hasEnvironment() ? model.model().limitsOfEpisodes() : model.model().limitsOfTurns();
+        Optional<CompletionLimits> trained = hasEnvironment()
+                ? model.model().limitsOfEpisodes()
+                : model.model().limitsOfTurns();
         List<String> stop = model.model().stopStrings();
         if (hasEnvironment()) {
             return model.played(

@@ -3,6 +3,7 @@ package org.waggle.common.recipe.resolve;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.migration.RecipeMigration;
@@ -103,7 +104,10 @@ record KeptValues(BegunRun run, Optional<YamlNode> stored, Optional<YamlNode> gi
     }
 
     private static String canonical(YamlNode value) {
-        String text = YamlText.shown(value);
+        String text = YamlText.shown(
+                value instanceof YamlNode.Mapping keys
+                        ? new YamlNode.Mapping(new TreeMap<>(keys.values()), keys.place())
+                        : value);
         return NUMBER.matcher(text).matches()
                 ? new BigDecimal(text).stripTrailingZeros().toString()
                 : text;

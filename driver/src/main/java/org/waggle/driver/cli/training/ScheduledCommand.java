@@ -107,8 +107,7 @@ public final class ScheduledCommand implements Callable<Integer> {
             TrainingRecipes reader =
                     new TrainingRecipes(spark.resolutionContext(cluster), warning -> console.record(warning, 0));
             Optional<RunFolder> last = reading(() -> latestRun(folder(given.name())));
-            Recipe read = reading(() -> last
-                    .map(latest -> new StoredRun(spark.storage(), latest).begun(true, console))
+            Recipe read = reading(() -> last.map(latest -> new StoredRun(spark.storage(), latest).begun(true, console))
                     .map(begun -> reader.readToContinue(text.name(), text.text(), overrides(), begun))
                     .orElseGet(() -> reader.readIfItFits(
                             text.name(), text.text(), overrides(), run -> spark.requireGpu(cluster, run))));

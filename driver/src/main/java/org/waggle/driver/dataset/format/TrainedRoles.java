@@ -20,7 +20,8 @@ public record TrainedRoles(Schema schema, Map<String, String> trained) {
     private static final List<String> PROMPTS = List.of(RowTask.PROMPT, RowTask.MESSAGES);
 
     /**
-     * Returns the roles, or empty if detection decides: the data lacks the model's prompts, or is read as before anyway.
+     * Returns the roles, or empty if detection decides: the data lacks the model's prompts, or is read as before
+     * anyway.
      *
      * @param detected the roles that the data's names and types imply, which may lack a prompt
      */
@@ -52,7 +53,8 @@ public record TrainedRoles(Schema schema, Map<String, String> trained) {
     private SortedMap<String, String> present(SortedMap<String, String> detected) {
         SortedMap<String, String> kept = new TreeMap<>(trained);
         kept.values().removeIf(value -> !has(value));
-        // These values decide their own role: a column of texts may now hold conversations, or count from another number.
+        // These values decide their own role: a column of texts may now hold conversations, or count from another
+        // number.
         String column = kept.getOrDefault(RowTask.PROMPT, kept.getOrDefault(RowTask.MESSAGES, ""));
         for (String role : PROMPTS) {
             if (column.equals(detected.get(role))) {
@@ -67,7 +69,9 @@ public record TrainedRoles(Schema schema, Map<String, String> trained) {
         return trained.containsKey(RowTask.INPUT_IDS) ? new TreeMap<>() : kept;
     }
 
-    /** Whether the data has a prompt of another kind, beside which a column of the trained name means something else. */
+    /**
+     * Whether the data has a prompt of another kind, beside which a column of the trained name means something else.
+     */
     private boolean hasOwnPrompt(SortedMap<String, String> detected) {
         String usual = prompt(trained).orElseThrow();
         Optional<String> other = prompt(detected).filter(column -> !reads(usual, column));

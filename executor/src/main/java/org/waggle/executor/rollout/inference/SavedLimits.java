@@ -15,9 +15,9 @@ import org.waggle.executor.model.ModelFolder;
 import org.waggle.executor.model.SavedSettings;
 
 /**
- * Where a model's completions ended in training. An export has them in a file, and a checkpoint in its run's recipe,
- * or else from the model that the run started from. A dataset's snapshot has that file too, if its completions need
- * more than the usual limit.
+ * Where a model's completions ended in training. An export has them in a file, and a checkpoint in its run's recipe, or
+ * else from the model that the run started from. A dataset's snapshot has that file too, if its completions need more
+ * than the usual limit.
  *
  * @param folder that of a model or a snapshot
  */
