@@ -76,6 +76,13 @@ class InheritedFormatTest {
     }
 
     @Test
+    void aDiffusionModelKeepsItsGuidance() {
+        PromptRecipe guided = new PromptRecipe.Guided(4.5, "blurry");
+
+        assertThat(prompts(new TrainedFormat(guided))).isEqualTo(guided);
+    }
+
+    @Test
     void aStatedTypeReplacesThemAll() {
         assertThat(prompts(TRAINED, "models.policy.prompts=plain")).isEqualTo(new Plain());
         assertThat(prompts(TRAINED, "models.policy.prompts={type: chat}")).isEqualTo(new Chat("", Map.of()));
