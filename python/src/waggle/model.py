@@ -6,7 +6,7 @@ from __future__ import annotations
 import tempfile
 from collections.abc import Mapping, Sequence
 from pathlib import Path
-from typing import Any
+from typing import Any, Literal
 
 from pyspark import ml
 from pyspark.ml.param import Param, TypeConverters
@@ -25,6 +25,7 @@ from waggle._warnings import RunWarning, from_json
 from waggle.errors import Error
 
 ParamMap = dict[Param[Any], Any]
+AdapterOnly = bool | Literal["text"]
 
 
 def _dtype_name(dtype: object) -> str:
@@ -304,18 +305,21 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
                 call(active(), "models.copy", self._reference(), copy._handle)
         return copy
 
-    def save(self, path: PathLike, *, dtype: object = None, adapter_only: bool = False) -> None:
+    def save(self, path: PathLike, *, dtype: object = None, adapter_only: AdapterOnly = False) -> None:
         """Writes a new folder in Hugging Face layout, with the Params. `write().overwrite().save` replaces a folder.
+
+        Its chat template and generation settings get the prompt format of training, and its README.md shows a request.
 
         Args:
             path: The folder.
             dtype: "float32", "bfloat16", "float16", one of these as a torch.dtype, or "base" for that of the model that
                 training started from. By default float32, but a model that `save` wrote is copied as it is.
-            adapter_only: Writes the LoRA adapter in PEFT's format instead of merging it into its base model.
+            adapter_only: Writes the LoRA adapter in PEFT's format instead of merging it into its base model. With "text",
+                the adapter of a multimodal Qwen3.5 fits AutoModelForCausalLM instead.
         """
         self.write().save(path, dtype=dtype, adapter_only=adapter_only)
 
-    def download(self, path: PathLike, *, dtype: object = None, adapter_only: bool = False) -> Path:
+    def download(self, path: PathLike, *, dtype: object = None, adapter_only: AdapterOnly = False) -> Path:
         """As `save`, but the folder is on this machine even through Spark Connect. Returns its absolute path."""
         target = _downloads.unused(path)
         with _transfer.scratch(any_session()) as saved:
@@ -389,7 +393,7 @@ class _Writer(MLWriter):
         self.shouldOverwrite = True
         return self
 
-    def save(self, path: PathLike, *, dtype: object = None, adapter_only: bool = False) -> None:
+    def save(self, path: PathLike, *, dtype: object = None, adapter_only: AdapterOnly = False) -> None:
         target = _model_paths.target(path)
         self.option("layout", "huggingface")
         if dtype is not None:

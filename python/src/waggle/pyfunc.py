@@ -1,4 +1,4 @@
-"""Loads the models of the mlflow tracker for `mlflow.pyfunc`. Their MLmodel files name this module, so it cannot move."""
+"""Runs the models of the mlflow tracker in Waggle. Their files name this module, so it cannot move."""
 
 from __future__ import annotations
 

@@ -89,6 +89,8 @@ def translate(plan: Plan) -> None:
             plan.settings[f"models.policy.{name.replace('_', '-')}"] = token
     if getattr(args, "chat_template_path", None):
         _templates.translate(plan)
+    else:
+        _templates.keep_exported(plan)
 
 
 def _check_arguments(plan: Plan) -> None:

@@ -249,7 +249,10 @@ class Policy:
             # PEFT holds adapters in float32, and TRL casts those of a quantized model.
             dtype = "bfloat16" if _loading.quantization(self.plan) and self.plan.args.bf16 else "float32"
         export = local / "export"
-        passed = _saved(lambda uri: Model(path).save(uri, dtype=dtype, adapter_only=self.is_adapter), export, target)
+        # TRL saves the chat template and the generation settings that it was given.
+        writer = Model(path).write()
+        writer.option("asTrained", "true")
+        passed = _saved(lambda uri: writer.save(uri, dtype=dtype, adapter_only=self.is_adapter), export, target)
         for file in export.iterdir():
             if file.name not in ("metadata", "warnings.jsonl") and not file.name.startswith("."):
                 file.rename(local / file.name)

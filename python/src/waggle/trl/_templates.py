@@ -9,10 +9,12 @@ from typing import Any
 
 from waggle._download import download
 from waggle._warnings import RunWarning, warn
+from waggle.trl import _names
 from waggle.trl._plan import Plan
 
 _FIELD = "chat_template_path"
 _TEMPLATE, _CONFIG, _RULES = "chat_template.jinja", "tokenizer_config.json", "tokenizer.json"
+_EDITS = "waggle_export.json"
 
 
 def translate(plan: Plan) -> None:
@@ -30,13 +32,29 @@ def translate(plan: Plan) -> None:
         plan.refuse(_FIELD, f"name a Jinja file, or a tokenizer's folder or Hub id ({str(error).splitlines()[0]})")
 
 
-def _clone(plan: Plan, folder: Path) -> None:
-    config = json.loads((folder / _CONFIG).read_bytes())
-    template = (
-        (folder / _TEMPLATE).read_text(encoding="utf-8-sig") if (folder / _TEMPLATE).exists() else config.get("chat_template")
-    )
+def keep_exported(plan: Plan) -> None:
+    """Uses and saves the template of Waggle's export with its preamble, as TRL would. The engine would remove that."""
+    model = plan.given.get("model")
+    name = os.fspath(model) if isinstance(model, str | os.PathLike) else getattr(model, "name_or_path", "")
+    folder = _names.local_folder(name) if name else None
+    if folder and (folder / _EDITS).exists() and json.loads((folder / _EDITS).read_bytes())["before_template"]:
+        given = plan.given.get("processing_class")
+        template = _template(folder) if given is None else getattr(given, "chat_template", None)
+        if isinstance(template, str):
+            plan.settings["models.policy.chat-template"] = template
+
+
+def _template(folder: Path) -> Any:
+    if (folder / _TEMPLATE).exists():
+        return (folder / _TEMPLATE).read_text(encoding="utf-8-sig")
+    template = json.loads((folder / _CONFIG).read_bytes()).get("chat_template")
     if isinstance(template, list):
-        template = next((named["template"] for named in template if named["name"] == "default"), None)
+        return next((named["template"] for named in template if named["name"] == "default"), None)
+    return template
+
+
+def _clone(plan: Plan, folder: Path) -> None:
+    config, template = json.loads((folder / _CONFIG).read_bytes()), _template(folder)
     if not template:
         raise ValueError("this one has no chat template")
     eos = config.get("eos_token") or ""

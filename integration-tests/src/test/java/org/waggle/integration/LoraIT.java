@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
 import org.junit.jupiter.api.BeforeAll;
@@ -208,7 +209,7 @@ class LoraIT {
         };
 
         new ModelExport(storage, storage.qualified(out), ExportDtype.BASE, ModelExport.Contents.MERGED)
-                .write(new Model(model.spec(), observed, model.base()), settings -> {});
+                .write(new Model(model.spec(), observed, model.base()), Map.of());
 
         assertThat(errors).singleElement().asString().contains("model.safetensors: there is no such file");
         assertThat(generated(out)).isEqualTo(generated(run.root().toString()));

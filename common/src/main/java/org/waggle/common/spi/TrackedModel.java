@@ -29,9 +29,10 @@ public record TrackedModel(int step, List<File> files, Map<String, Signature> si
      * @param scores whether it scores the column {@code completion} instead of generating
      * @param stop its default stop strings
      * @param release the version of Waggle to run it with
+     * @param needsWaggle whether only Waggle can build its input or compute its score
      */
     public record Signature(
-            List<String> required, List<String> optional, boolean scores, List<String> stop, String release) {
+            List<String> required, List<String> optional, boolean scores, List<String> stop, String release, boolean needsWaggle) {
         public Signature {
             required = List.copyOf(required);
             optional = List.copyOf(optional);

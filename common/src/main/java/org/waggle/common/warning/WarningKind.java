@@ -99,6 +99,8 @@ public enum WarningKind {
             "Some LoRA targets match no linear layer, or some `modules-to-save` no module, and are skipped. Check their spelling against the [model's modules](../guides/models.md#lora-targets)."),
     UNPAIRED_EXPERT_TARGETS(
             "LoRA adapts only one of the experts' `gate_proj` and `up_proj`, which PEFT fuses, so PEFT cannot load the adapter. Target both or neither, or allow this and merge the adapter with `waggle export`."),
+    SETTING_NOT_EXPORTED(
+            "An export cannot put a setting of training where other programs look for it, so they prompt the model differently unless you send it. The export's `README.md` shows the request; see [serving](../guides/serving.md)."),
     ADAPTER_BASE_OVERWRITTEN(
             "A merged model replaced the adapter's base model. Load that folder from now on: the adapter's folder would apply the adapter twice."),
     SCORING_CONTEXT_TOO_SHORT(

@@ -340,9 +340,14 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
                         : new CompletionLogProbs(rows, column.path(), column.isDocument()));
     }
 
-    /** Writes the model and its inference settings. */
+    /** Writes the model and its inference settings, also where other programs look for them. */
     public void save(ModelExport export) {
-        export.write(model.model(), settings -> settings.saveFiles(model.settingsFiles()));
+        model.export(export, model.settingsFiles()).forEach(InferenceHints::print);
+    }
+
+    /** As {@link #save}, but leaves the model's standard files as they were in training, as TRL does. */
+    public void saveAsTrained(ModelExport export) {
+        export.write(model.model(), model.settingsFiles());
     }
 
     private static JavaSparkContext context(Dataset<Row> table) {

@@ -45,6 +45,7 @@ public record HubModels(Storage storage, HubEnvironment environment) {
                             SavedSettings.LIMITS_FILE,
                             SavedSettings.PRECISION_FILE,
                             SavedSettings.QUANTIZATION_FILE,
+                            ExportEdits.FILE,
                             ChatTemplate.ADDITIONAL_FOLDER + "*" + ChatTemplate.SUFFIX))
             .toList();
 

@@ -314,7 +314,7 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
     }
 
     /**
-     * Returns the folder's configuration, tokenizer and chat template files by name.
+     * Returns the folder's configuration, tokenizer and chat template files by name, without {@link ExportEdits}.
      *
      * @throws RunException if a required file is missing
      */
@@ -326,7 +326,7 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
             }
         }
         furtherTemplates().forEach(name -> files.put(name, text(name)));
-        return TokenizerFiles.completed(files, folder);
+        return TokenizerFiles.completed(ExportEdits.undone(files, this), folder);
     }
 
     /** Returns the files to load the tokenizer from. An adapter without a tokenizer uses that of its base. */

@@ -44,7 +44,8 @@ record OptionalHubFiles(HubEnvironment environment, HubId pinned) {
             SavedSettings.COLUMNS_FILE,
             SavedSettings.LIMITS_FILE,
             SavedSettings.PRECISION_FILE,
-            SavedSettings.QUANTIZATION_FILE);
+            SavedSettings.QUANTIZATION_FILE,
+            ExportEdits.FILE);
 
     /** The warnings by checked snapshot, so that the Hub is queried once although a run resolves a model many times. */
     private static final Map<Path, List<Warning>> CHECKED = new ConcurrentHashMap<>();

@@ -1,6 +1,5 @@
 package org.waggle.executor.model;
 
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -117,11 +116,6 @@ public record SavedSettings(Storage storage, Path folder) {
                         .run()
                         .map(run -> StoredPrompts.columns(Storage.shown(run.recipe()), run.readPublicRecipe(storage))))
                 .orElse(Map.of());
-    }
-
-    /** Writes files of settings, given as texts by name. */
-    public void saveFiles(Map<String, String> files) {
-        files.forEach((name, text) -> storage.replace(new Path(folder, name), text.getBytes(StandardCharsets.UTF_8)));
     }
 
     private Optional<String> text(String name) {

@@ -40,6 +40,8 @@ record InlineTools(String arguments, String before, String between, String after
             JSON);
     static final InlineTools LLAMA3_JSON = new InlineTools("parameters", "", "\n", "", "%s", JSON);
 
+    static final String BEFORE_DEFINITIONS = "These tools are available:\n<tools>\n";
+
     private static final String ROLE = "role";
     private static final String CONTENT = "content";
 
@@ -138,9 +140,13 @@ record InlineTools(String arguments, String before, String between, String after
     }
 
     private String definitions(JsonNode tools) {
-        StringBuilder text = new StringBuilder("These tools are available:\n<tools>\n");
+        StringBuilder text = new StringBuilder(BEFORE_DEFINITIONS);
         tools.forEach(tool -> text.append(json(tool)).append('\n'));
-        return text + "</tools>\nTo call one, write:\n"
+        return text + afterDefinitions();
+    }
+
+    String afterDefinitions() {
+        return "</tools>\nTo call one, write:\n"
                 + "%s{\"name\": NAME, \"%s\": JSON_OBJECT}%s".formatted(before, arguments, after);
     }
 

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.apache.hadoop.conf.Configuration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -183,7 +184,7 @@ class UnreadPartsTest {
     private Path export(Path source, ModelExport.Contents contents) {
         Path out = folder.resolve("exported");
         new ModelExport(storage, storage.qualified(out.toString()), ExportDtype.FLOAT32, contents)
-                .write(open(source), settings -> {});
+                .write(open(source), Map.of());
         return out;
     }
 

@@ -72,7 +72,7 @@ final class PolicyModelWriter extends MLWriter {
      */
     private void overwrite(Storage storage, Path target) throws IOException {
         boolean replacesBase = holdsBase(target);
-        if (replacesBase && contents() == ModelExport.Contents.ADAPTER_ONLY) {
+        if (replacesBase && contents() != ModelExport.Contents.MERGED) {
             throw RunException.input(
                     "Cannot save only the adapter to %s: overwriting would delete its base model (choose another folder)",
                     Storage.shown(target));
@@ -150,6 +150,8 @@ final class PolicyModelWriter extends MLWriter {
         try {
             if (unchanged.isPresent()) {
                 unchanged.get().copyTo(storage, folder);
+            } else if (option("asTrained").filter(Boolean::parseBoolean).isPresent()) {
+                onChosenBase(open()).saveAsTrained(export);
             } else {
                 onChosenBase(open()).save(export);
             }
@@ -200,8 +202,9 @@ final class PolicyModelWriter extends MLWriter {
         String value = option("adapterOnly").orElse("false");
         return switch (value.toLowerCase(Locale.ROOT)) {
             case "true" -> ModelExport.Contents.ADAPTER_ONLY;
+            case "text" -> ModelExport.Contents.TEXT_ADAPTER;
             case "false" -> ModelExport.Contents.MERGED;
-            default -> throw RunException.input("Invalid adapterOnly: %s (must be true or false)", value);
+            default -> throw RunException.input("Invalid adapterOnly: %s (must be true, false or text)", value);
         };
     }
 

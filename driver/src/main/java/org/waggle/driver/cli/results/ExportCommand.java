@@ -4,9 +4,9 @@ import org.apache.hadoop.fs.Path;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.cli.option.ModelOptions;
 import org.waggle.driver.cli.option.Storages;
-import org.waggle.executor.model.Model;
 import org.waggle.executor.model.export.ExportDtype;
 import org.waggle.executor.model.export.ModelExport;
+import org.waggle.executor.model.export.ServingFiles;
 import org.waggle.executor.rollout.inference.InferenceModel;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Exports a model in Hugging Face format.",
             "By default, writes the float32 master weights, and merges a LoRA adapter into",
-            "its base model."
+            "its base model. The chat template gets the prompt format of training."
         },
         footer = {"", "Example: waggle export runs/smollm2-dpo --out models/smollm2-dpo"})
 public final class ExportCommand implements Runnable {
@@ -42,6 +42,11 @@ public final class ExportCommand implements Runnable {
     @Option(names = "--adapter-only", description = "Write the LoRA adapter in PEFT's format instead of merging it.")
     private boolean adapterOnly;
 
+    @Option(
+            names = "--text-adapter",
+            description = "As --adapter-only, but for a multimodal Qwen3.5 that is loaded with AutoModelForCausalLM.")
+    private boolean textAdapter;
+
     @Mixin
     private ModelOptions choice = new ModelOptions();
 
@@ -49,13 +54,24 @@ public final class ExportCommand implements Runnable {
     public void run() {
         Storage storage = Storages.open();
         Path folder = storage.qualified(out);
-        ModelExport.Contents contents = adapterOnly ? ModelExport.Contents.ADAPTER_ONLY : ModelExport.Contents.MERGED;
-        ModelExport export = new ModelExport(storage, folder, ExportDtype.parse(dtype), contents);
+        ModelExport export = new ModelExport(storage, folder, ExportDtype.parse(dtype), contents());
         export.check();
         InferenceModel saved = choice.read(storage, source);
-        Model model = saved.model();
-        model.hints().forEach(ModelOptions::printHint);
-        export.write(model, saved::saveTraining);
+        saved.model().hints().forEach(ModelOptions::printHint);
+        saved.export(export, saved.trainingFiles()).forEach(ModelOptions::printHint);
+        ServingFiles serving = saved.serving(export.contents());
+        if (serving.needsMultimodalClass()) {
+            System.err.printf(
+                    "note: load the adapter with PEFT's %s, or its base with AutoModelForImageTextToText%n",
+                    serving.peftClass());
+        }
         System.out.println(Storage.shown(folder));
+    }
+
+    private ModelExport.Contents contents() {
+        if (textAdapter) {
+            return ModelExport.Contents.TEXT_ADAPTER;
+        }
+        return adapterOnly ? ModelExport.Contents.ADAPTER_ONLY : ModelExport.Contents.MERGED;
     }
 }

@@ -122,7 +122,7 @@ record AnswerChoices(List<String> texts, List<String> labels) {
                 : IntStream.range(0, texts.size())
                         .mapToObj(i -> letter(i) + ". "
                                 + (areLettered ? LETTERED.matcher(texts.get(i)).replaceFirst("$2") : texts.get(i)))
-                        .collect(Collectors.joining("\n", "", "\n\nAnswer with the letter of the correct choice."));
+                        .collect(Collectors.joining("\n", "", "\n\n" + RowTask.CHOICE_INSTRUCTION));
     }
 
     /** Returns the letter of the correct choice; empty if the answer is withheld, as in many test splits. */

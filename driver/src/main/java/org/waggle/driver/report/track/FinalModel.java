@@ -4,17 +4,21 @@ import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.data.Precision;
+import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.spi.TrackedModel;
 import org.waggle.common.storage.Storage;
+import org.waggle.executor.model.ExportEdits;
 import org.waggle.executor.model.ModelChoice;
 import org.waggle.executor.model.ModelFolder;
 import org.waggle.executor.model.ModelSource;
+import org.waggle.executor.model.export.ModelExport.Contents;
 import org.waggle.executor.rollout.inference.InferenceModel;
 import org.waggle.executor.rollout.inference.ModelLoader;
 
@@ -48,8 +52,7 @@ record FinalModel(Storage storage, Precision precision) {
             InferenceModel model = new ModelLoader(storage)
                     .read(folder.toString(), ModelChoice.NEWEST)
                     .in(precision);
-            files.addAll(ModelFile.of(storage, folder));
-            model.settingsFiles().forEach((file, text) -> files.add(new Text(name + "/" + file, text)));
+            files.addAll(files(model, folder));
             ModelSignatures.of(model).ifPresent(signature -> {
                 signatures.put(name, signature);
                 ModelSource.resolve(storage, folder.toString())
@@ -60,13 +63,28 @@ record FinalModel(Storage storage, Precision precision) {
         return new TrackedModel(step, files, signatures);
     }
 
+    /** Returns the files of a checkpoint's model, with those that an export would add or replace. */
+    private List<TrackedModel.File> files(InferenceModel model, Path folder) {
+        Map<String, TrackedModel.File> files = new LinkedHashMap<>();
+        ModelFile.of(storage, folder).forEach(file -> files.put(file.path(), file));
+        Contents contents = model.spec().adapter() instanceof Lora ? Contents.ADAPTER_ONLY : Contents.MERGED;
+        Map<String, String> texts = new TreeMap<>(model.settingsFiles());
+        texts.putAll(model.serving(contents).files());
+        texts.forEach((name, text) -> {
+            String path = folder.getName() + "/" + name;
+            files.put(path, new Text(path, text));
+        });
+        return List.copyOf(files.values());
+    }
+
     /** Lists only the model's own files, since a user's folder may hold anything else. */
     private List<ModelFile> baseFiles(Path base, String prefix) {
         ModelFolder folder = new ModelFolder(storage, base);
         Stream<String> weights = storage.list(base).stream()
                 .map(file -> file.getPath().getName())
                 .filter(name -> name.endsWith(".safetensors") || name.endsWith(".safetensors.index.json"));
-        return Stream.concat(folder.files().keySet().stream().filter(folder::has), weights)
+        Stream<String> small = Stream.concat(folder.files().keySet().stream(), Stream.of(ExportEdits.FILE));
+        return Stream.concat(small.filter(folder::has), weights)
                 .map(name -> new ModelFile(
                         storage, new Path(base, name), prefix + name, storage.length(new Path(base, name))))
                 .toList();

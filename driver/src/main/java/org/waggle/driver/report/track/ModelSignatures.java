@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -19,6 +20,10 @@ import org.waggle.executor.rollout.inference.InferenceModel;
 
 /** Derives the columns that batch inference reads from those that a model was trained on. */
 final class ModelSignatures {
+    /** The parts of a prompt that the loader of an MLflow model also builds without Waggle. */
+    private static final Set<String> PORTABLE =
+            Set.of(RowTask.SYSTEM, RowTask.TOOLS, RowTask.TEMPLATE_VARIABLES, RowTask.CONTEXT, RowTask.INPUT);
+
     private ModelSignatures() {}
 
     /** Returns a model's signature; empty unless it gives a row a completion or a single score. */
@@ -32,7 +37,10 @@ final class ModelSignatures {
                 .map(CompletionLimits::stop)
                 .filter(own -> !own.isEmpty())
                 .orElseGet(model::stopStrings);
-        return Optional.of(of(model.columns(), scores, stop));
+        Signature own = of(model.columns(), scores, stop);
+        boolean hasOwnScore = model.spec().isEncoder() || (scores && model.spec().text().values() > 1);
+        return Optional.of(new Signature(
+                own.required(), own.optional(), scores, stop, own.release(), own.needsWaggle() || hasOwnScore));
     }
 
     static Signature of(Map<String, String> roles, boolean scores, List<String> stop) {
@@ -52,7 +60,9 @@ final class ModelSignatures {
                 .distinct()
                 .filter(column -> !required.contains(column))
                 .toList();
-        return new Signature(required, optional, scores, stop, Release.CURRENT.version());
+        boolean needsWaggle =
+                roles.keySet().stream().anyMatch(role -> RowTask.isPromptPart(role) && !PORTABLE.contains(role));
+        return new Signature(required, optional, scores, stop, Release.CURRENT.version(), needsWaggle);
     }
 
     /** Returns the columns that may hold a path: a dot either selects a field or is part of a name. */

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
@@ -14,6 +13,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.weights.Dtype;
+import org.waggle.common.weights.TensorSpec;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.common.weights.WeightFilesWriter;
 import org.waggle.executor.engine.AdapterLayout;
@@ -23,8 +23,9 @@ import org.waggle.executor.engine.SavedModules;
 import org.waggle.executor.engine.config.ModelConfig;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.ModelFolder;
-import org.waggle.executor.model.SavedSettings;
 import org.waggle.executor.model.lora.LoraTargets;
+import org.waggle.executor.model.peft.AdapterConfig;
+import org.waggle.executor.model.peft.PeftClass;
 import org.waggle.executor.model.policy.InitialWeights;
 import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.storage.BaseFingerprint;
@@ -47,7 +48,9 @@ public record ModelExport(Storage storage, Path folder, ExportDtype dtype, Conte
         /** A complete model, with any adapter merged into its dequantized base. */
         MERGED,
         /** The adapter in PEFT's format, which names its base; for a media model also in its library's format. */
-        ADAPTER_ONLY
+        ADAPTER_ONLY,
+        /** As {@link #ADAPTER_ONLY}, but with the module names that a multimodal base has as a text model. */
+        TEXT_ADAPTER
     }
 
     /** Fails if the folder already exists. */
@@ -61,27 +64,26 @@ public record ModelExport(Storage storage, Path folder, ExportDtype dtype, Conte
     /**
      * Writes a model with its prompt settings. A failure leaves no folder.
      *
-     * @param settings saves further settings
+     * @param further texts by file name, which replace or add to the model's own files
      * @throws RunException if the folder exists, the adapter to write is missing or has no form that PEFT loads, or a
      *     weight overflows the dtype
      */
-    public void write(Model model, Consumer<SavedSettings> settings) {
+    public void write(Model model, Map<String, String> further) {
         check();
         ImageProcessor.requireOwnTower(model.spec().files(), "write the model");
-        if (contents == Contents.ADAPTER_ONLY) {
+        if (contents != Contents.MERGED) {
             requireAdapter(model.spec());
         }
         BaseFingerprint.requireUnchanged(model.spec(), model.base());
         Function<String, TensorDtypes> dtypes = dtype.resolve(storage, model);
         TensorDtypes trained = dtypes.apply(model.spec().weightsFile());
         try {
-            settings.accept(new SavedSettings(storage, folder));
-            if (contents == Contents.ADAPTER_ONLY) {
-                writeFiles(ModelFolder.small(model.spec()));
+            if (contents != Contents.MERGED) {
+                writeFiles(adapterFiles(model.spec()), further);
                 PipelineLora.of(model).ifPresent(pipeline -> pipeline.write(storage, folder, trained));
                 writeAdapter(model, trained);
             } else {
-                writeFiles(smallFiles(model.spec(), dtypes));
+                writeFiles(smallFiles(model.spec(), dtypes), further);
                 FrozenFiles.write(model.spec(), storage, folder, "", dtypes);
                 writeMerged(model, trained);
             }
@@ -112,8 +114,22 @@ public record ModelExport(Storage storage, Path folder, ExportDtype dtype, Conte
         }
     }
 
-    private void writeFiles(Map<String, byte[]> files) {
+    private void writeFiles(Map<String, byte[]> own, Map<String, String> further) {
+        Map<String, byte[]> files = new TreeMap<>(own);
+        further.forEach((name, text) -> files.put(name, text.getBytes(StandardCharsets.UTF_8)));
         files.forEach((name, bytes) -> storage.replace(new Path(folder, name), bytes));
+    }
+
+    private boolean renames(ModelSpec spec) {
+        return contents == Contents.TEXT_ADAPTER && new PeftClass(spec).isMultimodal();
+    }
+
+    private Map<String, byte[]> adapterFiles(ModelSpec spec) {
+        Map<String, byte[]> files = new TreeMap<>(ModelFolder.small(spec));
+        if (renames(spec)) {
+            files.put(AdapterConfig.FILE, new PeftClass(spec).textConfig().getBytes(StandardCharsets.UTF_8));
+        }
+        return files;
     }
 
     /**
@@ -170,9 +186,14 @@ public record ModelExport(Storage storage, Path folder, ExportDtype dtype, Conte
     private void writeAdapter(Model model, TensorDtypes dtypes) {
         List<Parameter> parameters = model.spec().published();
         Optional<Parameter> tied = tiedHead(model.spec());
+        List<TensorSpec> tensors = dtypes.tensors(with(parameters, tied)).stream()
+                .map(own -> renames(model.spec())
+                        ? new TensorSpec(PeftClass.textName(own.name()), own.dtype(), own.shape())
+                        : own)
+                .toList();
         // PEFT reads no shards.
-        try (WeightFilesWriter writer = WeightFilesWriter.create(
-                storage, folder, WeightFiles.ADAPTER, dtypes.tensors(with(parameters, tied)), Long.MAX_VALUE)) {
+        try (WeightFilesWriter writer =
+                WeightFilesWriter.create(storage, folder, WeightFiles.ADAPTER, tensors, Long.MAX_VALUE)) {
             copy(model.weights(), parameters, dtypes, writer);
             tied.ifPresent(head -> WeightStream.of(model.weights(), head).copy(dtypes.tensor(head), writer));
             writer.finish();

@@ -1,6 +1,8 @@
 package org.waggle.executor.model.unread;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,6 +51,8 @@ public record GenerationSettings(String file, JsonNode values) {
             "use_mtp is_assistant num_assistant_tokens num_assistant_tokens_schedule assistant_confidence_threshold",
             "prompt_lookup_num_tokens max_matching_ngram_size assistant_early_exit assistant_lookbehind",
             "target_lookbehind speculation_type",
+            // An export's stop strings, which transformers does not apply either.
+            "stop",
             "transformers_version _from_model_config _commit_hash");
 
     private static final Set<String> OFF_AT_ONE =
@@ -63,6 +67,10 @@ public record GenerationSettings(String file, JsonNode values) {
             "stop_strings bad_words_ids suppress_tokens begin_suppress_tokens sequence_bias force_words_ids",
             "forced_bos_token_id forced_eos_token_id exponential_decay_length_penalty max_time top_h token_healing",
             "watermarking_config dola_layers constraints");
+
+    /** The harmless keys that matter in a config.json. */
+    private static final Set<String> INHERITED =
+            keys("bos_token_id eos_token_id pad_token_id do_sample temperature top_k top_p min_p max_new_tokens");
 
     /** Training samples from the policy itself. TRL turns a model's recommended penalties off too. */
     private static final Set<String> PENALTIES = keys("repetition_penalty presence_penalty frequency_penalty");
@@ -111,6 +119,18 @@ public record GenerationSettings(String file, JsonNode values) {
                                         keys.contains(STOP_STRINGS)
                                                 ? " (to stop at those strings, set stop or pass --stop)"
                                                 : "")));
+    }
+
+    /** Returns the content of a {@code generation_config.json} with these settings. */
+    public ObjectNode asFile() {
+        ObjectNode config = JsonNodeFactory.instance.objectNode();
+        boolean isOwn = file.equals(Tokenizer.GENERATION_FILE);
+        Stream.of(values.path("text_config"), values)
+                .flatMap(node -> node.properties().stream())
+                .filter(key -> isOwn
+                        || (!key.getValue().isNull() && (isSetting(key.getKey()) || INHERITED.contains(key.getKey()))))
+                .forEach(key -> config.set(key.getKey(), key.getValue().deepCopy()));
+        return config;
     }
 
     /** Returns the strings at which the model's completions end. */

@@ -91,6 +91,9 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
     /** Prefix of the column roles that each hold one multiple-choice option, such as {@code prompt_choice_a}. */
     String CHOICE = "prompt_choice_";
 
+    /** What follows the listed choices in a prompt. */
+    String CHOICE_INSTRUCTION = "Answer with the letter of the correct choice.";
+
     /** Column with an object of variables for the chat template. */
     String TEMPLATE_VARIABLES = "chat_template_kwargs";
 

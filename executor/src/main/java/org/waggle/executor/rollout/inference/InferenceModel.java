@@ -15,6 +15,7 @@ import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Quantization;
 import org.waggle.common.recipe.resolve.CompletionLimits;
 import org.waggle.common.recipe.resolve.StoredPrompts;
+import org.waggle.common.warning.Warning;
 import org.waggle.executor.engine.Activations;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.LogitRules;
@@ -22,6 +23,8 @@ import org.waggle.executor.engine.config.ClassifierConfig;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.QuantizedModels;
 import org.waggle.executor.model.SavedSettings;
+import org.waggle.executor.model.export.ModelExport;
+import org.waggle.executor.model.export.ServingFiles;
 import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.policy.OpenPolicy;
 import org.waggle.executor.model.unread.GenerationSettings;
@@ -42,9 +45,23 @@ public record InferenceModel(
     /** Tokens whose logits are held at once. */
     public static final int HEAD_CHUNK_TOKENS = 1024;
 
-    /** Saves the columns and the limits of training with an export. */
-    public void saveTraining(SavedSettings settings) {
-        settings.saveFiles(trainingFiles());
+    /** Returns what tells other programs how to prompt an export of the model. */
+    public ServingFiles serving(ModelExport.Contents contents) {
+        return new ServingFiles(spec(), columns, Optional.ofNullable(limits), contents);
+    }
+
+    /**
+     * Writes the model with its {@link #serving} files.
+     *
+     * @param settings {@link #settingsFiles} or {@link #trainingFiles}
+     * @return what those files cannot express
+     */
+    public List<Warning> export(ModelExport export, Map<String, String> settings) {
+        ServingFiles serving = serving(export.contents());
+        Map<String, String> files = new TreeMap<>(settings);
+        files.putAll(serving.files());
+        export.write(model, files);
+        return serving.hints();
     }
 
     /**
@@ -56,7 +73,8 @@ public record InferenceModel(
         return files;
     }
 
-    private Map<String, String> trainingFiles() {
+    /** Returns {@link #settingsFiles} without the precision. */
+    public Map<String, String> trainingFiles() {
         Map<String, String> files = new TreeMap<>();
         if (!columns.isEmpty()) {
             files.put(SavedSettings.COLUMNS_FILE, StoredPrompts.writeColumns(columns));
