@@ -34,6 +34,7 @@ NOT_RUN_HERE = {
     "deploy/base.sh": "needs root and Docker",
     "integration-tests/benchmarks/against_trl.py": "parity/test_benchmark.py runs it",
     "integration-tests/benchmarks/against_llama_cpp.py": "needs llama-cpp-python, which takes minutes to build",
+    "integration-tests/benchmarks/served_answers.py": "needs the converter and the server of llama.cpp",
     "integration-tests/benchmarks/aggregation.py": "a timing that needs an idle machine",
     "integration-tests/benchmarks/cluster_step.py": "a timing that needs an idle machine",
     "integration-tests/benchmarks/comparisons.py": "parity/test_benchmark.py runs it",

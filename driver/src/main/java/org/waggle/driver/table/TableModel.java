@@ -342,7 +342,7 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
 
     /** Writes the model and its inference settings, also where other programs look for them. */
     public void save(ModelExport export) {
-        model.export(export, model.settingsFiles()).forEach(InferenceHints::print);
+        model.export(export, model.settingsFiles()).hints().forEach(InferenceHints::print);
     }
 
     /** As {@link #save}, but leaves the model's standard files as they were in training, as TRL does. */

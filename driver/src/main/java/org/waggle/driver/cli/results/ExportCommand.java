@@ -58,8 +58,8 @@ public final class ExportCommand implements Runnable {
         export.check();
         InferenceModel saved = choice.read(storage, source);
         saved.model().hints().forEach(ModelOptions::printHint);
-        saved.export(export, saved.trainingFiles()).forEach(ModelOptions::printHint);
-        ServingFiles serving = saved.serving(export.contents());
+        ServingFiles serving = saved.export(export, saved.trainingFiles());
+        serving.hints().forEach(ModelOptions::printHint);
         if (serving.needsMultimodalClass()) {
             System.err.printf(
                     "note: load the adapter with PEFT's %s, or its base with AutoModelForImageTextToText%n",

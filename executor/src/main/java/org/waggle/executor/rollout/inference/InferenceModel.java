@@ -15,7 +15,6 @@ import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Quantization;
 import org.waggle.common.recipe.resolve.CompletionLimits;
 import org.waggle.common.recipe.resolve.StoredPrompts;
-import org.waggle.common.warning.Warning;
 import org.waggle.executor.engine.Activations;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.LogitRules;
@@ -54,14 +53,14 @@ public record InferenceModel(
      * Writes the model with its {@link #serving} files.
      *
      * @param settings {@link #settingsFiles} or {@link #trainingFiles}
-     * @return what those files cannot express
+     * @return those files, whose hints the caller shows
      */
-    public List<Warning> export(ModelExport export, Map<String, String> settings) {
+    public ServingFiles export(ModelExport export, Map<String, String> settings) {
         ServingFiles serving = serving(export.contents());
         Map<String, String> files = new TreeMap<>(settings);
         files.putAll(serving.files());
         export.write(model, files);
-        return serving.hints();
+        return serving;
     }
 
     /**

@@ -136,7 +136,7 @@ class Predictor:
         answer = text(tokens[:, :-1] if tokens[0, -1].item() in ends else tokens)
         found = [answer.index(each) for each in stop if each in answer]
         is_cut = not found and tokens[0, -1].item() not in ends
-        return answer[: min(found, default=None)], f"cut off at {length} tokens" if is_cut else None
+        return answer[: min(found, default=None)], f"cut off at the limit of {length} tokens" if is_cut else None
 
     def _decoded(self, tokens: Any) -> str:
         return str(self._tokenizer.decode(tokens, skip_special_tokens=True, clean_up_tokenization_spaces=False))
