@@ -33,18 +33,18 @@ WAYS = {
     "stop": {"phases.grpo.sampler.settings.stop": STOP},
 }
 QUESTIONS = [f"What is {a} + {b}?" for a in range(10) for b in range(10)]
-ROWS = [{"prompt": f"What is {a} + {a % 7}?", "answer": str(a + a % 7)} for a in range(10, 34)]
+ROWS = [{"prompt": f"What is {a} + {b}?", "answer": str(a + b)} for a in range(12) for b in range(10, 14)]
 
 
 def trained(base: Path, way: str, folder: Path) -> waggle.Model:
     """Only the first run is told the way. The second samples, so its rollouts hold the tokens that it trained after."""
-    shared = {"bf16": False, "learning_rate": 5e-4}
-    sampling = {"reward": "numeric", "max_steps": 1, "num_generations": 4, "problems": 4, "max_completion_length": MAX_TOKENS}
-    own = {"task.held-out": 0, "warnings.allow": ["no-update"]}
-    first = {"lora": 4, "settings": own | WAYS[way], "output_dir": folder / "first"} | shared
-    trainer = waggle.Grpo(base, **sampling, **first) if way == "stop" else waggle.Sft(base, max_steps=4, batch_size=4, **first)
-    trainer.fit(ROWS)
-    return waggle.Grpo(folder / "first", settings=own, output_dir=folder / "second", **sampling, **shared).fit(ROWS)
+    # Any reward will do that differs within a group, so that the step changes the model.
+    sampling = {"reward": lambda completions, **_: [float(index % 2) for index in range(len(completions))], "learning_rate": 1e-4}
+    sampling |= {"max_steps": 1, "num_generations": 2, "problems": 4, "max_completion_length": MAX_TOKENS, "bf16": False}
+    first = {"lora": 4, "settings": {"task.held-out": 0} | WAYS[way], "output_dir": folder / "first"}
+    supervised = {"max_steps": 12, "batch_size": 4, "learning_rate": 2e-3, "bf16": False}
+    (waggle.Grpo(base, **sampling, **first) if way == "stop" else waggle.Sft(base, **supervised, **first)).fit(ROWS)
+    return waggle.Grpo(folder / "first", settings={"task.held-out": 0}, output_dir=folder / "second", **sampling).fit(ROWS)
 
 
 def prompt_tokens(base: Path, way: str, model: waggle.Model) -> dict[str, list[int]]:
@@ -144,7 +144,8 @@ def check(way: str, folder: Path, arguments: argparse.Namespace) -> bool:
         others = [(answered[text], answer) for text, answer in zip(QUESTIONS, answers, strict=True) if answered[text] != answer]
         counts = {"same_prompts": same_prompts, "same_answers": len(QUESTIONS) - len(others), "distinct": len(set(answers))}
         print(json.dumps({"way": way, "program": program, **counts, "last": answers[-1], "others": others[:3]}), flush=True)
-        passes &= same_prompts == len(QUESTIONS) and len(others) <= 5
+        # A model that always says the same would agree whatever its prompt.
+        passes &= same_prompts == len(QUESTIONS) and len(others) <= 5 and len(set(answers)) >= 10
     return passes
 
 
