@@ -32,6 +32,8 @@ final class GenerationDefaults {
         List<String> stop = limits.map(CompletionLimits::stop).orElse(List.of());
         if (!stop.isEmpty()) {
             stop.forEach(values.putArray("stop")::add);
+            // Otherwise transformers drops the keys that it does not know.
+            values.put("_from_model_config", false);
         }
         // An episode's limit includes the observations, and its stop strings may be part of a tool call.
         Optional<CompletionLimits> ofTurn = limits.filter(any -> !any.ofEpisodes());
