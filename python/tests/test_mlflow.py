@@ -10,6 +10,7 @@ import subprocess
 import sys
 import time
 from contextlib import contextmanager, suppress
+from pathlib import Path
 
 import pandas as pd
 import psutil
@@ -165,6 +166,48 @@ def test_mlflow_serves_the_model_over_http(trained, tmp_path):
             assert reply == {"predictions": expected}
 
 
+def in_transformers(mlflow, uri, **config):
+    return mlflow.pyfunc.load_model(uri, model_config={"runtime": "transformers"} | config)
+
+
+def test_transformers_answers_as_transform_does(mlflow, trained):
+    served = in_transformers(mlflow, f"runs:/{trained[1]}/policy", precision="float32")
+    table = pd.DataFrame({"ask": QUESTIONS[:3], "system": ["Be brief.", None, "Count."]})
+
+    for rows, params in [(table, {}), (table, {"stop": [], "max_tokens": 9}), ([{"ask": CHAT}], {})]:
+        expected = trained[0].transform(rows, precision="float32", **params).select("answer", "answer_reason").collect()
+        assert served.predict(rows, params=params).values.tolist() == [list(row) for row in expected]
+    assert served.predict({"ask": QUESTIONS[:2]}, params=SAMPLING).equals(served.predict(ROWS[:2], params=SAMPLING))
+    assert served.predict([{"ask": None}, *ROWS]).answer_reason[0] == "no text"
+
+
+def test_an_adapter_is_served_with_its_prompt_format_without_java(mlflow, tmp_path, monkeypatch):
+    columns = {"prompt": "Extract {{it}}: {text}", "prompt_input": "more", "answer": "label"}
+    settings = {"models.policy.prompts": {"type": "chat", "system": "Return JSON."}, "task.columns": columns}
+    rows = [{"text": question, "more": f"Hint {index}"} for index, question in enumerate(QUESTIONS)]
+    model = waggle.Sft(
+        TINY_MODEL, lora=2, learning_rate=0.1, max_steps=1, bf16=False, settings=settings, report_to=UPLOADING, output_dir=tmp_path / "run"
+    ).fit([row | {"label": "yes"} for row in rows])
+    folder = Path(mlflow.artifacts.download_artifacts(f"runs:/{run_id(tmp_path / 'run')}/policy"))
+    expected = answers(model, rows, max_tokens=8)
+    model.save(tmp_path / "saved", adapter_only=True)
+    # The server could not import this package, if it tried.
+    (tmp_path / "waggle.py").write_text("raise ImportError")
+    monkeypatch.setenv("PYTHONPATH", str(tmp_path))
+    monkeypatch.setenv("JAVA_HOME", str(tmp_path))
+    (tmp_path / "bash").symlink_to(shutil.which("bash"))
+    monkeypatch.setenv("PATH", f"{os.path.dirname(sys.executable)}{os.pathsep}{tmp_path}")
+
+    with serving("models", "serve", "-m", str(folder), "--env-manager", "local", folder=tmp_path) as url:
+        reply = requests.post(f"{url}/invocations", json={"dataframe_records": rows, "params": {"max_tokens": 8}}).json()
+
+    assert [row["answer"] for row in reply["predictions"]] == expected
+    assert not re.search("waggle-spark|jdk", (folder / "requirements.txt").read_text() + (folder / "conda.yaml").read_text())
+    for name in ("chat_template.jinja", "README.md"):
+        assert (folder / name).read_text() == (tmp_path / "saved" / name).read_text()
+        assert "Return JSON." in (folder / name).read_text() and "Hint" not in (folder / name).read_text()
+
+
 def test_a_spark_udf_answers_as_transform_does(mlflow, spark, trained):
     udf = mlflow.pyfunc.spark_udf(spark, f"runs:/{trained[1]}/policy", params=SAMPLING)
 
@@ -246,6 +289,9 @@ def test_a_reward_model_predicts_the_logits_of_transformers(mlflow, tmp_path):
         tokens = tokenizer.apply_chat_template([*CHAT, {"role": "assistant", "content": text}], return_tensors="pt")
         assert score == pytest.approx(reference(**tokens).logits.item(), abs=1e-5)
     assert result.score[0] != result.score[1]
+    without_java = in_transformers(mlflow, folder).predict(rows)
+    assert without_java.score.tolist()[:2] == pytest.approx(result.score.tolist()[:2], abs=1e-5)
+    assert "context length" in without_java.score_reason[2]
     with pytest.raises(waggle.Error, match="it is a reward model"):
         model.transform(rows)
     with pytest.raises(waggle.Error, match="it has several labels"):

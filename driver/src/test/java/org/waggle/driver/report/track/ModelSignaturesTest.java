@@ -19,6 +19,14 @@ class ModelSignaturesTest {
     }
 
     @Test
+    void onlyWaggleListsChoices() {
+        assertThat(ModelSignatures.of(Map.of("prompt", "q", "prompt_choices", "options"), false, List.of()))
+                .matches(Signature::needsWaggle);
+        assertThat(ModelSignatures.of(Map.of("prompt", "q", "prompt_input", "input"), false, List.of()))
+                .matches(signature -> !signature.needsWaggle());
+    }
+
+    @Test
     void aRewardModelTrainedOnImplicitPromptsTakesAPromptAndACompletion() {
         assertThat(ModelSignatures.of(Map.of("chosen", "good", "rejected", "bad"), true, List.of())
                         .required())
