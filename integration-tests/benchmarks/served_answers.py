@@ -154,7 +154,7 @@ def main() -> None:
     parser.add_argument("--converter", type=Path, required=True, help="llama.cpp's convert_hf_to_gguf.py")
     parser.add_argument("--server", type=Path, required=True, help="llama.cpp's llama-server")
     parser.add_argument("--model", default="HuggingFaceTB/SmolLM2-135M-Instruct")
-    parser.add_argument("--outtype", default="f16", help="the type of the weights in GGUF")
+    parser.add_argument("--outtype", default="f32", help="the type of the weights in GGUF")
     parser.add_argument("--ways", nargs="+", choices=WAYS, default=list(WAYS))
     parser.add_argument("--keep", type=Path, help="a new folder that keeps the runs and exports")
     arguments = parser.parse_args()

@@ -82,7 +82,8 @@ public record ServedPrompts(Prompts prompts, PromptRecipe recipe, Use use) {
     private static final Set<String> KEYWORDS =
             Set.of("true false none True False None and or not in is if else loop self".split(" ", -1));
 
-    private static final Problem QUESTION = new Problem("probe", "What is 2 + 3?", "", Map.of());
+    /** The later ones are for the small vocabularies of toy models. */
+    private static final List<String> QUESTIONS = List.of("What is 2 + 3?", "1", "a");
 
     /** The form of a model's training data, as far as it decides how a user's message is rendered. */
     public enum Use {
@@ -125,12 +126,21 @@ public record ServedPrompts(Prompts prompts, PromptRecipe recipe, Use use) {
     private String opening() {
         Tokenizer tokenizer = prompts.tokenizer();
         return TemplateProbe.unlessRefused(() -> {
-                    int first = tokenizer.encode(QUESTION.prompt())[0];
-                    return tokenizer.decodeVerbatim(Arrays.stream(tokenizer.encodeSequence(QUESTION.prompt()))
-                            .takeWhile(token -> token != first)
+                    String text = question().prompt();
+                    int[] own = tokenizer.encode(text);
+                    return tokenizer.decodeVerbatim(Arrays.stream(tokenizer.encodeSequence(text))
+                            .takeWhile(token -> own.length > 0 && token != own[0])
                             .toArray());
                 })
                 .orElse("");
+    }
+
+    private Problem question() {
+        String text = QUESTIONS.stream()
+                .filter(each -> TemplateProbe.unlessRefused(() -> prompts.tokenizer().encode(each)).isPresent())
+                .findFirst()
+                .orElse("");
+        return new Problem("probe", text, "", Map.of());
     }
 
     private static String variables(PromptRecipe.Chat chat) {
@@ -171,14 +181,14 @@ public record ServedPrompts(Prompts prompts, PromptRecipe recipe, Use use) {
 
     /** Returns whether a template alone gives a user's message the tokens that the settings give it. */
     public boolean agreesOnMessage(ChatTemplate served) {
-        Chat chat = Chats.of(QUESTION);
-        return agrees(served, isPlain() ? QUESTION : asProblem(chat), chat);
+        Chat chat = Chats.of(question());
+        return agrees(served, isPlain() ? question() : asProblem(chat), chat);
     }
 
     /** As {@link #agreesOnMessage}, for a conversation with a tool, a call and its result. */
     public boolean agreesOnTools(ChatTemplate served) {
         String schema = Chats.toolSchema("add", "Adds.", "{\"type\": \"object\", \"properties\": {}}");
-        ObjectNode chat = Chats.tree(Chats.withTools(Chats.of(QUESTION), List.of(schema)));
+        ObjectNode chat = Chats.tree(Chats.withTools(Chats.of(question()), List.of(schema)));
         chat.withArray(Chats.MESSAGES)
                 .add(Chats.message(new Action("", List.of(new ToolCall("add", "{\"a\":2}")))))
                 .add(Chats.message(Observation.result("add", "5")));
@@ -190,7 +200,7 @@ public record ServedPrompts(Prompts prompts, PromptRecipe recipe, Use use) {
     }
 
     private static Problem asProblem(Chat chat) {
-        return new Problem(QUESTION.id(), QUESTION.prompt(), chat, "", Map.of());
+        return new Problem("probe", "", chat, "", Map.of());
     }
 
     /** A problem that Waggle cannot render was not trained on either. */
