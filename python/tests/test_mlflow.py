@@ -186,7 +186,14 @@ def test_an_adapter_is_served_with_its_prompt_format_without_java(mlflow, tmp_pa
     settings = {"models.policy.prompts": {"type": "chat", "system": "Return JSON."}, "task.columns": columns}
     rows = [{"text": question, "more": f"Hint {index}"} for index, question in enumerate(QUESTIONS)]
     model = waggle.Sft(
-        TINY_MODEL, lora=2, learning_rate=0.1, max_steps=1, bf16=False, settings=settings, report_to=UPLOADING, output_dir=tmp_path / "run"
+        TINY_MODEL,
+        lora=2,
+        learning_rate=0.1,
+        max_steps=1,
+        bf16=False,
+        settings=settings,
+        report_to=UPLOADING,
+        output_dir=tmp_path / "run",
     ).fit([row | {"label": "yes"} for row in rows])
     folder = Path(mlflow.artifacts.download_artifacts(f"runs:/{run_id(tmp_path / 'run')}/policy"))
     expected = answers(model, rows, max_tokens=8)

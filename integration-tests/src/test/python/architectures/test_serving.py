@@ -20,7 +20,7 @@ from support.slices import sliced
 
 BASE = ROOT / "driver/src/test/resources/reward-models/base"
 JINJA = "chat_template.jinja"
-SYSTEM = "It's \"{{ a }}\" {% b %} #} \\n\\é\r\n\t😀"
+SYSTEM = 'It\'s "{{ a }}" {% b %} #} \\n\\é\r\n\t😀'
 USER = [{"role": "user", "content": "What is 5 + 1?"}]
 TOOLS = [{"type": "function", "function": {"name": "add", "description": "Adds é.", "parameters": {"type": "object"}}}]
 CALLS = [{"type": "function", "function": {"name": "add", "arguments": arguments}} for arguments in ({"a": "<5>"}, {})]
@@ -90,7 +90,9 @@ def test_variables_keep_their_types(waggle, tmp_path):
 def test_plain_prompts_get_only_the_tokenizers_bos(waggle, template, tmp_path):
     model, out = trained(tmp_path / "model", template, prompts="plain", columns={"prompt": "ask"}), tmp_path / "out"
     rules = Tokenizer.from_file(str(model / "tokenizer.json"))
-    rules.post_processor = processors.TemplateProcessing("<|im_start|> $A", None, [("<|im_start|>", rules.token_to_id("<|im_start|>"))])
+    rules.post_processor = processors.TemplateProcessing(
+        "<|im_start|> $A", None, [("<|im_start|>", rules.token_to_id("<|im_start|>"))]
+    )
     rules.save(str(model / "tokenizer.json"))
 
     assert export(waggle, model, out) == ""
@@ -194,7 +196,9 @@ def test_waggle_sees_the_original_files_of_its_export(waggle, prompts, place, tm
 
     assert rendered(tmp_path / "first") != rendered(model)
     assert standard_files(tmp_path / "second") == standard_files(tmp_path / "first")
-    (line,) = from_jsonl(waggle("tokenize", "--model", tmp_path / "second", rows=[{"messages": USER, "add_generation_prompt": True}]))
+    (line,) = from_jsonl(
+        waggle("tokenize", "--model", tmp_path / "second", rows=[{"messages": USER, "add_generation_prompt": True}])
+    )
     assert line["text"] == rendered(model)
     for file in (tmp_path / "second").glob("waggle_*.yaml"):
         file.unlink()
@@ -216,13 +220,17 @@ def test_edits_of_an_export_are_kept(waggle, tmp_path):
     assert standard_files(tmp_path / "again")["generation_config.json"]["max_new_tokens"] == 8
 
 
-@pytest.mark.parametrize("name", sliced(["qwen3.5-multimodal", "qwen2.5-vl", "smolvlm", "gemma3-multimodal"], "qwen3.5-multimodal"))
+@pytest.mark.parametrize(
+    "name", sliced(["qwen3.5-multimodal", "qwen2.5-vl", "smolvlm", "gemma3-multimodal"], "qwen3.5-multimodal")
+)
 def test_a_multimodal_adapter_loads_with_the_class_that_it_declares(waggle, name, folder, tmp_path):
     ids = torch.tensor([[5, 6, 7, 8]])
     adapted = save_adapter(name, folder, tmp_path / "adapter", target_modules=r".*(language|text)_model.*up_proj").eval()
     loaders = [(AutoPeftModel, "out"), (AutoPeftModelForCausalLM, "out")]
 
-    assert "load the adapter with PEFT's AutoPeftModel," in export(waggle, tmp_path / "adapter", tmp_path / "out", "--adapter-only")
+    assert "load the adapter with PEFT's AutoPeftModel," in export(
+        waggle, tmp_path / "adapter", tmp_path / "out", "--adapter-only"
+    )
     if name.startswith("qwen3.5"):
         assert "note" not in export(waggle, tmp_path / "adapter", tmp_path / "text", "--text-adapter")
         export(waggle, tmp_path / "text", tmp_path / "back", "--adapter-only")

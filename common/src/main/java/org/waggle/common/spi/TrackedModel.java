@@ -32,7 +32,12 @@ public record TrackedModel(int step, List<File> files, Map<String, Signature> si
      * @param needsWaggle whether only Waggle can build its input or compute its score
      */
     public record Signature(
-            List<String> required, List<String> optional, boolean scores, List<String> stop, String release, boolean needsWaggle) {
+            List<String> required,
+            List<String> optional,
+            boolean scores,
+            List<String> stop,
+            String release,
+            boolean needsWaggle) {
         public Signature {
             required = List.copyOf(required);
             optional = List.copyOf(optional);

@@ -34,7 +34,12 @@ public record ExportEdits(Preamble preamble, ObjectNode generation) {
         if (!generation.isEmpty()) {
             ObjectNode config = GenerationSettings.of(files).asFile();
             record.set(WRITTEN, generation);
-            record.set(REPLACED, config.deepCopy().retain(generation.properties().stream().map(Map.Entry::getKey).toList()));
+            record.set(
+                    REPLACED,
+                    config.deepCopy()
+                            .retain(generation.properties().stream()
+                                    .map(Map.Entry::getKey)
+                                    .toList()));
             changed.put(ModelFolder.GENERATION, text(config.setAll(generation)));
         }
         if (!changed.isEmpty()) {
@@ -49,7 +54,8 @@ public record ExportEdits(Preamble preamble, ObjectNode generation) {
             return files;
         }
         JsonNode record = UntrustedJson.tree(folder.text(FILE), FILE);
-        Preamble preamble = new Preamble(record.path(BEFORE).asText(), record.path(AFTER).asText());
+        Preamble preamble =
+                new Preamble(record.path(BEFORE).asText(), record.path(AFTER).asText());
         Map<String, String> all = preamble.removedFrom(files);
         ObjectNode config = UntrustedJson.object(files, ModelFolder.GENERATION);
         for (Map.Entry<String, JsonNode> written : record.path(WRITTEN).properties()) {

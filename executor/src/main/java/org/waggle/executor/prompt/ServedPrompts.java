@@ -7,12 +7,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.waggle.common.data.Action;
 import org.waggle.common.data.Chat;
+import org.waggle.common.data.Observation;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.ToolCall;
 import org.waggle.common.episode.Chats;
-import org.waggle.common.data.Action;
-import org.waggle.common.data.Observation;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.ToolFormat;
 import org.waggle.executor.text.tokenizer.Tokenizer;
@@ -137,7 +137,9 @@ public record ServedPrompts(Prompts prompts, PromptRecipe recipe, Use use) {
 
     private Problem question() {
         String text = QUESTIONS.stream()
-                .filter(each -> TemplateProbe.unlessRefused(() -> prompts.tokenizer().encode(each)).isPresent())
+                .filter(each -> TemplateProbe.unlessRefused(
+                                () -> prompts.tokenizer().encode(each))
+                        .isPresent())
                 .findFirst()
                 .orElse("");
         return new Problem("probe", text, "", Map.of());

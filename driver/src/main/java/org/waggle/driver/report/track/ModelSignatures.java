@@ -38,7 +38,8 @@ final class ModelSignatures {
                 .filter(own -> !own.isEmpty())
                 .orElseGet(model::stopStrings);
         Signature own = of(model.columns(), scores, stop);
-        boolean hasOwnScore = model.spec().isEncoder() || (scores && model.spec().text().values() > 1);
+        boolean hasOwnScore =
+                model.spec().isEncoder() || (scores && model.spec().text().values() > 1);
         return Optional.of(new Signature(
                 own.required(), own.optional(), scores, stop, own.release(), own.needsWaggle() || hasOwnScore));
     }

@@ -39,7 +39,8 @@ record UserMessage(Map<String, String> columns) {
     }
 
     private boolean hasChoices() {
-        return columns.keySet().stream().anyMatch(role -> role.equals(RowTask.CHOICES) || role.startsWith(RowTask.CHOICE));
+        return columns.keySet().stream()
+                .anyMatch(role -> role.equals(RowTask.CHOICES) || role.startsWith(RowTask.CHOICE));
     }
 
     private static boolean isTemplate(String column) {

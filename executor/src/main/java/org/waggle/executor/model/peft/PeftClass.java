@@ -27,7 +27,8 @@ public record PeftClass(ModelSpec model) {
 
     /** Returns {@code adapter_config.json} for a multimodal adapter that keeps its names. */
     public String multimodalConfig() {
-        ObjectNode config = UntrustedJson.object(model.files(), AdapterConfig.FILE).putNull("task_type");
+        ObjectNode config =
+                UntrustedJson.object(model.files(), AdapterConfig.FILE).putNull("task_type");
         config.putObject("auto_mapping")
                 .put("base_model_class", "AutoModelForImageTextToText")
                 .put("parent_library", "transformers");

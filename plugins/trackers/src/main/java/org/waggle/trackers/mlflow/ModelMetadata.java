@@ -16,7 +16,9 @@ import java.util.Objects;
 import java.util.UUID;
 import org.waggle.common.spi.TrackedModel.Signature;
 
-/** The files that make a folder an MLflow model, with the Python code that loads it. MLflow reads their JSON as YAML. */
+/**
+ * The files that make a folder an MLflow model, with the Python code that loads it. MLflow reads their JSON as YAML.
+ */
 record ModelMetadata(Signature signature) {
     private static final String PYTHON = "3.11";
     private static final String CONDA = "conda.yaml";

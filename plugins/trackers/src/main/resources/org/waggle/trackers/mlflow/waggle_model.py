@@ -70,7 +70,9 @@ class Predictor:
             tokens = self._tokens(row)
             context = getattr(self._model.config.get_text_config(), "max_position_embeddings", None) or 2**31
             if not tokens or len(tokens) + (not self._scores) > context:
-                raise _BadRowError(f"its {len(tokens)} tokens do not fit the context length of {context}" if tokens else "no text")
+                raise _BadRowError(
+                    f"its {len(tokens)} tokens do not fit the context length of {context}" if tokens else "no text"
+                )
         except (_BadRowError, import_module("jinja2").TemplateError) as reason:
             return None, str(reason)
         inputs = import_module("torch").tensor([tokens], device=self._model.device)
