@@ -45,6 +45,8 @@ public enum WarningKind {
             "An already rendered prompt is used as it is, so it lacks the recipe's system message or a column that would extend it. Render it with that part, or pass messages."),
     TEMPLATE_OMITS_PART(
             "The model's chat template leaves out a system message, tool definitions, reasoning or the text beside a tool call. The message says where to move it."),
+    TRAINED_TURN_DIFFERS(
+            "Completions have reasoning although the generation prompt turns it off. Or, with `task.preprocessing: trl`, the chat template cuts their reasoning, or renders them after another prompt than sampling starts from. The message names the setting that makes training and sampling agree."),
     FINAL_ASSISTANT_TURN(
             "An RL prompt ends in an assistant message, which is left out. To continue it instead, set the template variable `continue_final_message`."),
     NULL_TOOL_ARGUMENTS(

@@ -119,13 +119,7 @@ public final class Datasets {
         log.accept("data: " + DataCounts.of(manifest));
         manifest.summary().forEach(line -> log.accept("  " + Term.plain(line)));
         manifest.warnings().forEach(log::warn);
-        return new SnapshotTask(
-                settings,
-                new SerializableStorage(HadoopSettings.of(spark)),
-                folder.toString(),
-                manifest.parts(),
-                manifest.absent().keySet(),
-                manifest.sourceColumns());
+        return new SnapshotTask(settings, new SerializableStorage(HadoopSettings.of(spark)), folder.toString(), manifest);
     }
 
     /**

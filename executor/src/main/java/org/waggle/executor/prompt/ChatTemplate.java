@@ -139,6 +139,11 @@ public final class ChatTemplate {
                 .anyMatch(source -> source.contains("'" + word + "'") || source.contains('"' + word + '"'));
     }
 
+    /** Returns whether a template's source has a text anywhere. */
+    boolean mentions(String text) {
+        return sources.values().stream().anyMatch(source -> source.contains(text));
+    }
+
     /** Returns the names of the templates' optional variables. */
     Set<String> optional() {
         return sources.values().stream()

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.waggle.common.data.Action;
 import org.waggle.common.data.Reasoning;
 import org.waggle.common.episode.Chats;
@@ -36,17 +37,28 @@ final class HarmonyChat {
         if (tokenizer.harmony().isEmpty() || OpenAiToolCalls.functions(chat).isEmpty()) {
             return chat;
         }
+        ObjectNode ended = chat.deepCopy().put("add_generation_prompt", false);
+        String whole = template.apply(ended);
+        // A last answer that follows its generation prompt drops nothing.
+        return Stream.of(withoutAnswered(ended, 0), withoutAnswered(ended, 1))
+                .filter(shorter -> template.apply(shorter).equals(whole))
+                .findFirst()
+                .orElse(chat);
+    }
+
+    /** Removes the analysis of the calls that an answer follows, without counting the {@code ignored} last turns. */
+    private static ObjectNode withoutAnswered(ObjectNode chat, int ignored) {
         ObjectNode shorter = chat.deepCopy();
         List<ObjectNode> turns = ChatJson.messages(shorter, "assistant");
         boolean isAnswered = false;
-        for (int i = turns.size() - 1; i >= 0; i--) {
+        for (int i = turns.size() - 1 - ignored; i >= 0; i--) {
             if (!hasCalls(turns.get(i))) {
                 isAnswered = true;
             } else if (isAnswered) {
                 turns.get(i).put(Chats.CONTENT, "").remove(Messages.REASONING_KEYS);
             }
         }
-        return template.apply(shorter).equals(template.apply(chat)) ? shorter : chat;
+        return shorter;
     }
 
     private static boolean hasCalls(JsonNode message) {

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
-import java.util.stream.Stream;
 import org.waggle.common.data.Problem;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.RunException;
@@ -49,8 +49,10 @@ public final class Prompts {
     private final Optional<PromptRecipe.Chat> settings;
     private final Map<String, JsonNode> variables = new TreeMap<>();
     private final Clock clock;
-    private final Optional<Pooling> pooling;
-    private final Optional<EncoderFormat> encoder;
+    private final Reader reader;
+
+    /** How a model reads a completion. Only one that generates gets it as its {@link LastTurn}. */
+    private record Reader(Optional<Pooling> pooling, Optional<EncoderFormat> encoder, boolean generates) {}
 
     /**
      * Creates a prompt formatter for text, with the date {@link #DAY}.
@@ -60,7 +62,7 @@ public final class Prompts {
      * @throws RunException if the recipe requires chat formatting and the model has no template
      */
     public Prompts(Tokenizer tokenizer, Optional<ChatTemplate> template, PromptRecipe recipe) {
-        this(tokenizer, template, ImageProcessor.NONE, recipe, DAY, Optional.empty(), Optional.empty());
+        this(tokenizer, template, ImageProcessor.NONE, recipe, DAY, new Reader(Optional.empty(), Optional.empty(), true));
     }
 
     private Prompts(
@@ -69,10 +71,8 @@ public final class Prompts {
             ImageProcessor processor,
             PromptRecipe recipe,
             Clock clock,
-            Optional<Pooling> pooling,
-            Optional<EncoderFormat> encoder) {
-        this.encoder = encoder;
-        this.pooling = pooling;
+            Reader reader) {
+        this.reader = reader;
         this.recipe = recipe;
         this.clock = clock;
         this.tokenizer = tokenizer;
@@ -87,13 +87,13 @@ public final class Prompts {
 
     /** Returns a copy for a model that may read images. */
     public Prompts with(ImageProcessor other) {
-        return new Prompts(tokenizer, template, other, recipe, clock, pooling, encoder);
+        return new Prompts(tokenizer, template, other, recipe, clock, reader);
     }
 
     /** Returns a copy that uses the current date, for user queries rather than training. */
     public Prompts today() {
         Clock now = Clock.system(ZoneId.systemDefault());
-        return new Prompts(tokenizer, template, processor, recipe, now, pooling, encoder);
+        return new Prompts(tokenizer, template, processor, recipe, now, reader);
     }
 
     /**
@@ -101,17 +101,30 @@ public final class Prompts {
      * end.
      */
     public Prompts pooled(Pooling rule) {
-        return new Prompts(tokenizer, template, processor, recipe, clock, Optional.of(rule), Optional.empty());
+        return scoring(Optional.of(rule), Optional.empty());
+    }
+
+    /** Returns a formatter for a reward model that scores a reply's last token, as the template renders the reply. */
+    public Prompts scoring() {
+        return scoring(Optional.empty(), Optional.empty());
+    }
+
+    private Prompts scoring(Optional<Pooling> pooling, Optional<EncoderFormat> encoder) {
+        return new Prompts(tokenizer, template, processor, recipe, clock, new Reader(pooling, encoder, false));
+    }
+
+    boolean generates() {
+        return reader.generates();
     }
 
     /** Returns a formatter for an encoder, which reads a conversation as a {@link Transcript}. */
     public Prompts encoded(EncoderFormat format) {
-        return new Prompts(tokenizer, template, processor, recipe, clock, Optional.empty(), Optional.of(format));
+        return scoring(Optional.empty(), Optional.of(format));
     }
 
     /** Whether the model is an encoder, which scores a whole input but not its individual reasoning steps. */
     public boolean isEncoder() {
-        return encoder.isPresent();
+        return reader.encoder().isPresent();
     }
 
     /** Whether the model can read images. */
@@ -162,8 +175,8 @@ public final class Prompts {
     /** Splits a token sequence into the input passages of a reward model; empty for a language model. */
     public Optional<List<Passage>> scored(MaskedTokens sequence) {
         int[] ids = sequence.ids();
-        return encoder.map(format -> format.passages(new EncodedTexts(ids, new int[ids.length], new int[ids.length])))
-                .or(() -> pooling.map(rule -> rule.passages(Arrays.copyOf(ids, sequence.firstTrained()), ids)));
+        return reader.encoder().map(format -> format.passages(new EncodedTexts(ids, new int[ids.length], new int[ids.length])))
+                .or(() -> reader.pooling().map(rule -> rule.passages(Arrays.copyOf(ids, sequence.firstTrained()), ids)));
     }
 
     /** Returns a problem's formatted prompt as text, with one placeholder for each image. */
@@ -177,11 +190,12 @@ public final class Prompts {
 
     /** Tokenizes a prompt and its completion into passages (token spans). Only the completion is trained. */
     public List<Passage> reply(Problem problem, String text) {
-        if (encoder.isPresent()) {
-            return encoder.get().passages(EncoderTexts.of(this, encoder.get().input(), problem, text));
+        if (isEncoder()) {
+            EncoderFormat format = reader.encoder().orElseThrow();
+            return format.passages(EncoderTexts.of(this, format.input(), problem, text));
         }
-        if (pooling.isPresent()) {
-            return pooling.get().passages(tokens(problem), whole(problem, text));
+        if (reader.pooling().isPresent()) {
+            return reader.pooling().get().passages(tokens(problem), whole(problem, text));
         }
         if (!isChat(problem) || Prefill.isIn(problem.chat())) {
             return plain(problem, text);
@@ -199,7 +213,7 @@ public final class Prompts {
      * @throws RunException if no turn is left
      */
     public List<Passage> conversation(Problem problem, String text) {
-        if (pooling.isPresent() || isEncoder()) {
+        if (reader.pooling().isPresent() || isEncoder()) {
             return reply(problem, text);
         }
         if (trains(problem, ReservedExtra.WHOLE_TEXT)) {
@@ -230,12 +244,25 @@ public final class Prompts {
 
     private List<Passage> trained(Problem problem, ObjectNode chat, IntPredicate messages) {
         PromptImages images = images(problem);
-        List<Passage> passages = new Turns(tokenizer, part -> images.expanded(render(part)), chat).passages(messages);
+        Function<ObjectNode, String> own = this::render;
+        Function<ObjectNode, String> asTrained = messages.test(chat.path(Chats.MESSAGES).size() - 1)
+                ? lastTurn(problem, chat).map(LastTurn::template).orElse(own)
+                : own;
+        List<Passage> passages = new Turns(tokenizer, asTrained.andThen(images::expanded), chat).passages(messages);
         if (passages.isEmpty()) {
             throw RunException.input(
                     "Cannot train on the conversation: it has no assistant turn with a weight above 0");
         }
         return images.in(passages);
+    }
+
+    /** Returns the turn that ends a conversation; empty if the conversation is trained as the template renders it. */
+    Optional<LastTurn> lastTurn(Problem problem, ObjectNode chat) {
+        boolean isAsRendered = problem.extra().containsKey(ReservedExtra.AS_RENDERED)
+                || problem.extra().containsKey(ReservedExtra.TOKENS);
+        return generates() && !isAsRendered && LastReply.isIn(chat.path(Chats.MESSAGES))
+                ? Optional.of(new LastTurn(this::render, chat, ReasoningTags.of(template(chat))))
+                : Optional.empty();
     }
 
     /**
@@ -247,43 +274,18 @@ public final class Prompts {
      */
     public void validate(Problem problem) {
         PromptImages images = images(problem);
-        for (ObjectNode chat : storedChats(problem)) {
-            Messages.validate(chat.path(Chats.MESSAGES));
-            TemplateProbe.requireToolTurns(chat, this::render);
-            TemplateProbe.requireKnownRoles(chat, this::render);
-        }
+        new StoredChats(this, problem).validate();
         images.validate(() -> text(problem));
     }
 
     /** Describes the parts of a valid problem that the chat template omits, each with a remedy. */
     public List<String> omitted(Problem problem) {
-        return omittedFrom(storedChats(problem));
+        return new StoredChats(this, problem).omitted();
     }
 
-    /** As {@link #omitted}, once a completion follows the prompt: some templates then drop the system message. */
+    /** As {@link #omitted}, once a completion follows the prompt: in TRL's tokens, that may drop the system message. */
     public List<String> omittedWhenCompleted(Problem problem) {
-        List<ObjectNode> chats = storedChats(problem);
-        if (chats.stream().allMatch(chat -> chat.path(GENERATION).asBoolean())) {
-            chats.forEach(chat ->
-                    chat.put(GENERATION, false).withArray(Chats.MESSAGES).add(ChatJson.message("assistant", "Yes")));
-        }
-        return omittedFrom(chats);
-    }
-
-    private List<String> omittedFrom(List<ObjectNode> chats) {
-        return chats.stream()
-                .flatMap(chat -> TemplateProbe.omittedContext(chat, this::render).stream())
-                .distinct()
-                .toList();
-    }
-
-    private List<ObjectNode> storedChats(Problem problem) {
-        return Stream.of(REPLY, ReservedExtra.CHOSEN, ReservedExtra.REJECTED)
-                .map(key -> ChatJson.stored(problem, key))
-                .distinct()
-                .filter(completion -> usesTemplate(problem))
-                .map(completion -> chat(problem, completion).put(GENERATION, completion.isEmpty()))
-                .toList();
+        return new StoredChats(this, problem).omittedWhenCompleted();
     }
 
     private List<Passage> plain(Problem problem, String text) {
@@ -328,7 +330,7 @@ public final class Prompts {
      * template yields one text, so it can apply only to joined input.
      */
     private boolean usesTranscript() {
-        return encoder.isPresent() && (settings.isEmpty() || encoder.get().input() != EncoderInput.JOINED);
+        return reader.encoder().filter(format -> settings.isEmpty() || format.input() != EncoderInput.JOINED).isPresent();
     }
 
     String render(ObjectNode chat) {

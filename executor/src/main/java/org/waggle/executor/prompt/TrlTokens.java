@@ -11,7 +11,6 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.RunException;
 import org.waggle.executor.prompt.image.ProblemImages;
-import org.waggle.executor.text.jinja.Template;
 import org.waggle.executor.text.tokenizer.MaskedTokens;
 import org.waggle.executor.text.tokenizer.Tokenizer;
 
@@ -71,9 +70,7 @@ public record TrlTokens(Prompts prompts, ObjectNode variables, Problem problem) 
         ObjectNode chat = chat(false, prompt, completion);
         PromptImages images = prompts.images(problem);
         char mark = Turns.unused(images.counted(prompts.render(chat)));
-        String blocks = prompts.render(chat.deepCopy().put(Template.GENERATION_MARK, String.valueOf(mark)));
-        String marked =
-                blocks.indexOf(mark) >= 0 ? blocks : new Turns(prompts.tokenizer(), prompts::render, chat).marked(mark);
+        String marked = new AssistantBlocks(prompts).marked(chat, mark);
         String[] spans = images.expanded(marked).split(String.valueOf(mark), -1);
         if (spans.length == 1) {
             throw RunException.input("assistant-only-loss needs an assistant turn, and this conversation has none");

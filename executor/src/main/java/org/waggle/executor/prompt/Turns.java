@@ -21,14 +21,12 @@ import org.waggle.executor.text.tokenizer.Tokenizer;
  * without its reasoning, the version in the full conversation is used.
  *
  * @param tokenizer tokenizes each segment separately, as during generation
- * @param template renders a conversation
+ * @param template renders a conversation; for training, as {@link LastTurn#template} does
  * @param chat the template input, ending with a completion
  */
 record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectNode chat) {
     private static final String GENERATION = "add_generation_prompt";
     private static final String CONTENT = "content";
-    private static final String CHANNEL = "<|channel>";
-    private static final String EMPTY_THOUGHT = CHANNEL + "thought\n<channel|>";
     private static final int LONGEST_END = 100;
     private static final char FIRST_PRIVATE = '\uE000';
 
@@ -74,7 +72,7 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
         for (int i = 0; i < messages.size(); i++) {
             if (messages.path(i).path("role").asText().equals("assistant")) {
                 List<Turn> spans = spans(whole, i, done);
-                String thought = emptyThought(whole, spans.get(0), i);
+                String thought = missingCue(whole, spans.get(0), i);
                 for (Turn turn : spans) {
                     String context = whole.substring(done, turn.begin());
                     int end = turn.end() > turn.begin() ? turn.end() : endOfEmpty(whole, turn.begin(), i);
@@ -88,18 +86,20 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
     }
 
     /**
-     * Returns the empty reasoning block with which the larger Gemma 4 models' generation prompt turns thinking off, if
-     * a turn after the last question lacks it. TRL's training templates restore it there.
+     * Returns the cue with which the generation prompt turns reasoning off, if a turn after the last question lacks it.
+     * TRL's training templates restore it there.
      */
-    private String emptyThought(String whole, Turn turn, int message) {
+    private String missingCue(String whole, Turn turn, int message) {
         boolean isLast = Json.elements(chat.path(Chats.MESSAGES))
                 .skip(message)
                 .noneMatch(later -> later.path(Chats.ROLE).asText().equals("user"));
-        boolean isMissing = isLast
-                && !whole.startsWith(CHANNEL, turn.begin())
-                && !whole.startsWith(EMPTY_THOUGHT, turn.begin() - EMPTY_THOUGHT.length())
-                && upTo(message, true).endsWith(EMPTY_THOUGHT);
-        return isMissing ? EMPTY_THOUGHT : "";
+        String prompt = isLast ? upTo(message, true) : "";
+        return ReasoningCue.of(prompt)
+                .filter(cue -> cue.isClosed() && !whole.startsWith(prompt))
+                .filter(cue -> turn.begin() == prompt.length() - cue.text().length())
+                .filter(cue -> !whole.startsWith(cue.tags().opening(), turn.begin()))
+                .map(ReasoningCue::text)
+                .orElse("");
     }
 
     /** Returns the end index of a turn without content, which still has its end-of-turn token. */
@@ -126,7 +126,7 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
         int found = through.lastIndexOf(context, through.length() - turn.length() - context.length());
         int begin = found + context.length();
         // TRL's templates for Gemma 4 leave the reasoning of earlier turns out.
-        if (!through.endsWith(turn) || !through.startsWith(before) || found < 0 || through.startsWith(CHANNEL, begin)) {
+        if (!through.endsWith(turn) || !through.startsWith(before) || found < 0 || through.startsWith(ReasoningTags.CHANNEL.opening(), begin)) {
             return mark + turn + mark;
         }
         int trained = Math.max(begin, before.length());
@@ -203,7 +203,7 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
      * Returns the start index of a turn's content, moved back over any space that the template writes after the
      * generation prompt, as Mistral's do. That space belongs to the turn's first token.
      */
-    private static int withLeadingSpace(String whole, int content, String prompt) {
+    static int withLeadingSpace(String whole, int content, String prompt) {
         return whole.startsWith(" ", content - 1) && !prompt.endsWith(" ") ? content - 1 : content;
     }
 
@@ -321,9 +321,13 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
     }
 
     static int commonSuffix(String a, String b) {
+        return commonSuffix(a, b, b.length());
+    }
+
+    /** Compares with {@code b[0, end)}. */
+    static int commonSuffix(String a, String b, int end) {
         int length = 0;
-        while (length < Math.min(a.length(), b.length())
-                && a.charAt(a.length() - 1 - length) == b.charAt(b.length() - 1 - length)) {
+        while (length < Math.min(a.length(), end) && a.charAt(a.length() - 1 - length) == b.charAt(end - 1 - length)) {
             length++;
         }
         return length;

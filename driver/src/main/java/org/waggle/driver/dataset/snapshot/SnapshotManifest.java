@@ -46,7 +46,7 @@ public record SnapshotManifest(
         SourceColumns sourceColumns,
         List<Warning> warnings,
         int longestTokens) {
-    static final int VERSION = 1;
+    static final int VERSION = 2;
 
     /** The prefix of the dataset summary's line that lists the length limits for rows. */
     public static final String LENGTH_LIMITS = "length limits: ";

@@ -30,6 +30,7 @@ import org.waggle.executor.prompt.task.TaskWrapper;
  * @param parts the snapshot's files
  * @param absent the columns that are missing in some problems
  * @param sourceColumns the columns that rewards receive under their own names
+ * @param version the format version of its manifest
  * @param id distinguishes this snapshot from an earlier one in the same folder, whose rows a JVM may have cached
  */
 public record SnapshotTask(
@@ -39,6 +40,7 @@ public record SnapshotTask(
         List<Part> parts,
         Set<String> absent,
         SourceColumns sourceColumns,
+        int version,
         UUID id)
         implements TaskWrapper, HeldOutSets {
     public SnapshotTask {
@@ -53,7 +55,12 @@ public record SnapshotTask(
             List<Part> parts,
             Set<String> absent,
             SourceColumns sourceColumns) {
-        this(settings, hadoop, folder, parts, absent, sourceColumns, UUID.randomUUID());
+        this(settings, hadoop, folder, parts, absent, sourceColumns, SnapshotManifest.VERSION, UUID.randomUUID());
+    }
+
+    /** Opens the snapshot that has this manifest, which any release may have written. */
+    public SnapshotTask(RowTask settings, SerializableStorage hadoop, String folder, SnapshotManifest manifest) {
+        this(settings, hadoop, folder, manifest.parts(), manifest.absent().keySet(), manifest.sourceColumns(), manifest.version(), UUID.randomUUID());
     }
 
     /** Returns this task without the problems whose completion is labelled as bad. */
@@ -61,7 +68,7 @@ public record SnapshotTask(
         List<Part> rest = parts.stream()
                 .filter(part -> !part.file().startsWith(BucketFiles.prefix(RowStatus.NEGATIVE)))
                 .toList();
-        return new SnapshotTask(settings, hadoop, folder, rest, absent, sourceColumns, id);
+        return new SnapshotTask(settings, hadoop, folder, rest, absent, sourceColumns, version, id);
     }
 
     @Override
@@ -77,7 +84,7 @@ public record SnapshotTask(
         List<Part> own = parts.stream()
                 .filter(part -> part.split() == Split.TRAIN || part.file().startsWith(SetSnapshots.prefix(set)))
                 .toList();
-        return new SnapshotTask(settings, hadoop, folder, own, absent, sourceColumns, id);
+        return new SnapshotTask(settings, hadoop, folder, own, absent, sourceColumns, version, id);
     }
 
     @Override
@@ -90,7 +97,7 @@ public record SnapshotTask(
         long left = split == Split.TRAIN ? trainingRow(seed, index) : index;
         for (Part part : of(split)) {
             if (left < part.rows()) {
-                return sourceColumns.completed(read(part, left));
+                return SnapshotMigration.migrated(sourceColumns.completed(read(part, left)), version);
             }
             left -= part.rows();
         }

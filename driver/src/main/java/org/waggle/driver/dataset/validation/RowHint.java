@@ -22,6 +22,7 @@ enum RowHint {
             WarningKind.RENDERED_PROMPT_LACKS_PART,
             "already rendered prompts are used as they are, without %s (render them with it, or pass messages)"),
     OMITTED(WarningKind.TEMPLATE_OMITS_PART, PromptInspection.OMITS + "%s"),
+    LAST_TURN(WarningKind.TRAINED_TURN_DIFFERS, "%s"),
     ATTENTION_MASK(
             WarningKind.UNAPPLIED_ATTENTION_MASK,
             "column '%1$s' is not applied, so the padding that it marks is part of the examples (add %1$s: %1$s to task.columns)"),

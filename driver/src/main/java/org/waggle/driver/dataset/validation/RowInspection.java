@@ -16,6 +16,7 @@ import org.waggle.driver.dataset.format.RenderedChat;
 import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.prompt.PromptInspection;
+import org.waggle.executor.prompt.TurnInspection;
 import org.waggle.executor.prompt.image.ImageMessages;
 import org.waggle.executor.prompt.task.RowTask;
 import org.waggle.executor.prompt.task.Table;
@@ -59,10 +60,20 @@ record RowInspection(RowTask settings, RequiredColumns required, ModelSpec model
             if (!required.consumers().openEpisodes()) {
                 prompts.omitted(problem, required.reply() || required.pair())
                         .forEach(part -> found.putIfAbsent(RowHint.OMITTED, part));
+                disagreement(problem).ifPresent(text -> found.put(RowHint.LAST_TURN, text));
             }
             flaw(problem).ifPresent(flaw -> found.put(RowHint.TRAINED_ANYWAY, flaw));
         }
         return found;
+    }
+
+    private Optional<String> disagreement(Problem problem) {
+        TurnInspection turns =
+                new TurnInspection(TokenizerCache.prompts(model), settings.preprocessing(), model.name());
+        return TrainedCompletions.of(settings, problem).stream()
+                .filter(any -> required.reply() || required.pair())
+                .flatMap(side -> turns.disagreement(side.problem(), side.text()).stream())
+                .findFirst();
     }
 
     /**

@@ -311,7 +311,7 @@ public final class RunResolutionContext implements ResolutionContext {
     }
 
     /** Even the first rows of a query can take a pass over its tables. */
-    private <T> T scanning(String path, Function<SparkSession, T> infer) {
+    <T> T scanning(String path, Function<SparkSession, T> infer) {
         return Scans.detectingColumns(scans, settings, path, infer);
     }
 

@@ -79,7 +79,9 @@ public record TrainingRecipes(RunResolutionContext context, Consumer<Warning> lo
     private Recipe resolve(
             String source, String yaml, List<String> overrides, RecipeCheck check, Optional<BegunRun> begun) {
         components.replaced().forEach(replaced -> context.warn(WarningKind.REPLACED_COMPONENT.of(replaced)));
-        Recipe recipe = new RecipeReader(components, context).continuing(begun).read(source, yaml, overrides, check);
+        Recipe read = new RecipeReader(components, context).continuing(begun).read(source, yaml, overrides, check);
+        Recipe recipe = begun.map(run -> ThinkingChoice.keptIn(read, run))
+                .orElseGet(() -> new ThinkingChoice(context).madeIn(read));
         ReplayQueries.requireRecorded(recipe, context);
         // Only to refuse invalid trials now. A context of their own keeps their choices out of those shown for the run.
         TrialRecipes.of(recipe, components, context.forModels(List.of()));

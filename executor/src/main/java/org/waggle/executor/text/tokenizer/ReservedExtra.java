@@ -43,6 +43,12 @@ public final class ReservedExtra {
     /** Present if control tokens in the row's messages are read as such, as in TRL. */
     public static final String UNESCAPED = "unescaped-messages";
 
+    /**
+     * Present if the last assistant turn is trained as the chat template renders it, even where that does not continue
+     * the generation prompt. The rows of earlier releases' snapshots get it when they are read.
+     */
+    public static final String AS_RENDERED = "turn-as-rendered";
+
     /** The row's {@link LengthLimit}, if it is truncated. */
     public static final String TRUNCATION = "truncated-to";
 
@@ -77,6 +83,7 @@ public final class ReservedExtra {
             TEMPLATE_TAIL,
             TRAINED,
             UNESCAPED,
+            AS_RENDERED,
             TRUNCATION,
             TOKENS,
             STEPS,
