@@ -42,7 +42,11 @@ CHATS = {
     "one turn": ([*OPENING, LAST], [WRITTEN_LAST]),
     "two turns": ([*OPENING, FIRST, AGAIN, LAST], ["<|channel|>final<|message|>Yes.", WRITTEN_LAST]),
     "a call": ([*OPENING, CALL], [ANALYSIS + WRITTEN_CALL]),
-    "an answered call": ([*OPENING, CALL, RESULT, LAST], [WRITTEN_CALL, WRITTEN_LAST]),
+    "an answered call": ([*OPENING, CALL, RESULT, LAST], [ANALYSIS + WRITTEN_CALL, WRITTEN_LAST]),
+    "two answered calls": (
+        [*OPENING, CALL, RESULT, FIRST, AGAIN, CALL, RESULT, LAST],
+        [WRITTEN_CALL, "<|channel|>final<|message|>Yes.", ANALYSIS + WRITTEN_CALL, WRITTEN_LAST],
+    ),
     "calls around an answer": (
         [*OPENING, CALL, RESULT, FIRST, AGAIN, CALL],
         [WRITTEN_CALL, "<|channel|>final<|message|>Yes.", ANALYSIS + WRITTEN_CALL],
@@ -99,12 +103,13 @@ def listed(waggle: SharedJvm, array: JavaObject) -> list[int]:
 
 
 @pytest.mark.parametrize("case", CHATS)
-def test_sft_has_transformers_text_and_trains_the_assistants_turns(waggle, prompts, tokenizer, case):
+def test_sft_has_transformers_prompt_and_trains_the_assistants_turns(waggle, prompts, tokenizer, case):
     messages, expected = CHATS[case]
 
     tokens = example(waggle, prompts, messages)
 
-    assert tokenizer.decode([token for token, _ in tokens]) == rendered(tokenizer, messages)
+    prompt = rendered(tokenizer, messages[:-1], add_generation_prompt=True)
+    assert tokenizer.decode([token for token, _ in tokens]) == prompt + expected[-1]
     runs = [[token for token, _ in run] for trained, run in groupby(tokens, lambda pair: pair[1]) if trained]
     assert [tokenizer.decode(run) for run in runs] == expected
 

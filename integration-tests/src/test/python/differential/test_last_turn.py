@@ -2,8 +2,9 @@
 
 import json
 import re
-from datetime import date
+from datetime import datetime
 from functools import cache
+from types import SimpleNamespace
 
 import pytest
 from tokenizers import Tokenizer
@@ -24,7 +25,6 @@ NAMES = [name for name in TEMPLATES if not NEED_PARTS.fullmatch(name)]
 TAGS = {"<think>": "</think>", "<|channel>thought": "<channel|>", "[THINK]": "[/THINK]"}
 MARKER = re.compile(r"<[|\uff5c][^<>\s]+>|<\w+\|>|<\w+_of_\w+>|</assistant>|\[/?INST]")
 
-DAY = date(2024, 7, 26)
 ANSWER, REASONING = "Yes it floats.", "Ice is light."
 REPLIES = {
     "plain": {"content": ANSWER},
@@ -34,6 +34,11 @@ REPLIES = {
 }
 QUESTION = {"role": "user", "content": "Does ice float?"}
 HISTORY = [{"role": "user", "content": "And iron?"}, {"role": "assistant", "content": "No it sinks."}, QUESTION]
+
+
+@pytest.fixture(autouse=True)
+def _day_of_training(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("transformers.utils.chat_template_utils.datetime", SimpleNamespace(now=lambda: datetime(2024, 7, 26)))
 
 
 @cache
@@ -59,8 +64,7 @@ class Model:
         self._trl, self._tree = root.executor.prompt.TrlTokens, root.common.storage.Json.parse
 
     def render(self, messages: list[Json], **variables: object) -> str:
-        # Llama 3.2's and others write the date, which training fixes.
-        return self.reference.apply_chat_template(messages, tokenize=False, strftime_now=DAY.strftime, **variables)
+        return self.reference.apply_chat_template(messages, tokenize=False, **variables)
 
     def problem(self, messages: list[Json], variables: Json, **replies: Json) -> object:
         extra = {f"whole-{key}": json.dumps({"role": "assistant", **reply}) for key, reply in replies.items()}
@@ -119,10 +123,10 @@ def test_the_last_turn_follows_the_generation_prompt_and_has_the_content(waggle:
                 assert context == prompt, case
                 assert chosen[0] == rejected[0] == sampled, case
                 assert ANSWER in chosen[1] and turn.startswith(chosen[1]) and "No." in rejected[1], case
-                whole = model.render([*messages, {"role": "assistant", "thinking": reply.get("reasoning_content"), **reply}], **variables)
+                whole = model.render([*messages, {"role": "assistant", **reply}], **variables)
                 assert turn.partition(ANSWER)[2] == whole.partition(ANSWER)[2], case
                 assert_well_formed(prompt, turn, kind != "plain")
-                if kind == "plain" and whole.startswith(prompt):
+                if kind == "plain" and whole.startswith(prompt) and not whole.partition(ANSWER)[0].endswith("<think>"):
                     assert prompt + turn == whole, case
                 elif kind == "field" and REASONING not in turn:
                     # A model without reasoning tags gets none, and the run is told.

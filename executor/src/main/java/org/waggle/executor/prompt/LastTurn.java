@@ -132,11 +132,11 @@ final class LastTurn {
         if (cue.filter(ReasoningCue::isClosed).isPresent()) {
             return LastReply.contains(turn, reasoning + known.withoutEmptyBlock(content));
         }
+        boolean opensBlock = content.stripLeading().startsWith(known.opening());
         // A template that reads no tags writes an empty block before the content's own.
-        boolean hasTwoBlocks = !known.withoutEmptyBlock(turn).equals(turn)
-                && known.withoutEmptyBlock(content).equals(content)
-                && content.stripLeading().startsWith(known.opening());
-        return !hasTwoBlocks && LastReply.contains(turn, reasoning + content);
+        boolean hasTwoBlocks = opensBlock && known.beginsWithEmptyBlock(turn) && !known.beginsWithEmptyBlock(content);
+        boolean answersInBlock = cue.isPresent() && !opensBlock && !turn.contains(known.closing());
+        return !hasTwoBlocks && !answersInBlock && LastReply.contains(turn, reasoning + content);
     }
 
     /** Returns the turn with its reasoning in tags, which the template is not allowed to see. */
@@ -144,7 +144,7 @@ final class LastTurn {
         String mark = String.valueOf(Turns.unused(rendered + reply.content()));
         String turn = turnIn(with(reply.withHiddenTags(mark)));
         return tags.map(known -> (reply.reasoning().isEmpty() ? "" : known.around(reply.reasoning()))
-                        + known.withoutEmptyBlock(turn))
+                        + known.withoutLeadingTags(turn))
                 .orElse(turn)
                 .replace(mark, "");
     }

@@ -52,10 +52,21 @@ enum ReasoningTags {
         return (after.isEmpty() ? "" : inside) + closing + after;
     }
 
-    /** Removes a leading block without reasoning, which may lack its opening tag. */
+    /** Whether a text begins with a block without reasoning, which may lack its opening tag. */
+    boolean beginsWithEmptyBlock(String text) {
+        return emptyBlock.matcher(text).lookingAt();
+    }
+
     String withoutEmptyBlock(String text) {
         Matcher block = emptyBlock.matcher(text);
         return block.lookingAt() ? text.substring(block.end()) : text;
+    }
+
+    /** Removes a leading empty block, or else a leading opening tag. */
+    String withoutLeadingTags(String text) {
+        return !beginsWithEmptyBlock(text) && text.startsWith(opening)
+                ? text.substring(opening.length()).stripLeading()
+                : withoutEmptyBlock(text);
     }
 
     /** Whether a text closes a block that it has not opened, as does a completion whose prompt opened it. */

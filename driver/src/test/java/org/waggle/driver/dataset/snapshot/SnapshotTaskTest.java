@@ -18,12 +18,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.data.Chat;
 import org.waggle.common.data.Preference;
 import org.waggle.common.data.Problem;
+import org.waggle.common.data.Records;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.Settings;
 import org.waggle.driver.dataset.snapshot.SnapshotManifest.Part;
+import org.waggle.executor.text.tokenizer.ReservedExtra;
 
 @Tag("slow")
 class SnapshotTaskTest {
@@ -54,6 +56,18 @@ class SnapshotTaskTest {
                 parts,
                 Set.of(),
                 new SourceColumns(List.of(), List.of()));
+    }
+
+    @Test
+    void theRowsOfAnEarlierReleaseKeepTheirLastTurnAndStillEqualNewOnes() {
+        SnapshotTask earlier = Records.with(task, "version", 1);
+
+        assertThat(earlier.problem(SEED, Split.TRAIN, 0).extra()).containsKey(ReservedExtra.AS_RENDERED);
+        assertThat(earlier.withoutNegatives().problem(SEED, Split.HELD_OUT, 0).extra())
+                .containsKey(ReservedExtra.AS_RENDERED);
+        assertThat(task.problem(SEED, Split.TRAIN, 0).extra()).doesNotContainKey(ReservedExtra.AS_RENDERED);
+        assertThat(earlier.problems(Split.HELD_OUT, 0))
+                .containsExactlyElementsOf(task.problems(Split.HELD_OUT, 0).toList());
     }
 
     private Part part(String name, Split split, int first, int rows) throws IOException {

@@ -62,6 +62,9 @@ final class Accesses {
     record Passed(List<Expression> positional, Map<String, Expression> named) {
         static final Passed NOTHING = new Passed(List.of(), Map.of());
 
+        /** The name of {@code **entries}, a map of further keyword arguments. */
+        static final String UNPACKED = "**";
+
         Arguments in(Scope scope) {
             List<Object> values = new ArrayList<>();
             for (Expression each : positional) {
@@ -74,6 +77,12 @@ final class Accesses {
             }
             Map<String, Object> byName = new LinkedHashMap<>();
             named.forEach((name, each) -> byName.put(name, scope.value(each)));
+            Object unpacked = byName.remove(UNPACKED);
+            if (unpacked instanceof Map<?, ?> entries) {
+                entries.forEach((name, value) -> byName.put(PythonText.str(name), value));
+            } else if (unpacked != null) {
+                throw TemplateFailure.of("the argument after ** is %s (must be dict)", PythonText.type(unpacked));
+            }
             return new Arguments(values, byName, scope.work());
         }
     }

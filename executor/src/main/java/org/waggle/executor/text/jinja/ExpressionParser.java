@@ -240,6 +240,8 @@ final class ExpressionParser {
                 String name = tokens.next().text();
                 tokens.next();
                 named.put(name, expression());
+            } else if (tokens.skipOperator("**")) {
+                named.put(Passed.UNPACKED, expression());
             } else if (tokens.skipOperator("*")) {
                 positional.add(new Accesses.Spread(expression()));
             } else {

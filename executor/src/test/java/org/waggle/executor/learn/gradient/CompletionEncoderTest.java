@@ -17,6 +17,7 @@ import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.prompt.Prompts;
 import org.waggle.executor.text.tokenizer.CharacterTokenizer;
+import org.waggle.executor.text.tokenizer.ReservedExtra;
 import org.waggle.executor.text.tokenizer.Tokenizer;
 
 class CompletionEncoderTest {
@@ -169,7 +170,7 @@ class CompletionEncoderTest {
 
     /** Mistral v0.3 renders it only into a user message that ends the conversation. */
     @Test
-    void aSystemMessageThatOnlyPromptsHaveIsReportedAndTheTurnKeepsItsSpace() {
+    void aSystemMessageThatOnlyPromptsHaveIsKeptAndSoIsTheSpaceOfATurn() {
         CharacterTokenizer characters = new CharacterTokenizer("[]hiox? ");
         String template = "{% for m in messages[1:] %}{% if m.role == 'user' %}[{{ messages[0].content if loop.last }}"
                 + "{{ m.content }}]{% else %} {{ m.content }}<eos>{% endif %}{% endfor %}";
@@ -183,20 +184,22 @@ class CompletionEncoderTest {
                     .filteredOn(passage -> passage.said())
                     .extracting(passage -> tokenizer.decode(passage.tokens()))
                     .containsExactly(" ho", " i");
-            assertThat(prompts.omitted(TWO_TURNS)).isEmpty();
-            assertThat(prompts.omittedWhenCompleted(TWO_TURNS))
+            assertThat(prompts.reply(TWO_TURNS, "i").get(0).tokens()).isEqualTo(prompts.tokens(TWO_TURNS));
+            assertThat(prompts.omittedWhenCompleted(TWO_TURNS)).isEmpty();
+            assertThat(prompts.omittedWhenCompleted(ReservedExtra.with(TWO_TURNS, ReservedExtra.TOKENS, "[]")))
                     .containsExactly("a system message (move it into a user message)");
         }
     }
 
     @Test
-    void aReplyMayBeginOtherwiseThanThePromptAsksFor() {
+    void onlyTheLastReplyGetsWhatTheGenerationPromptAdds() {
         String opens = TURNS + "{% if add_generation_prompt %}x{% endif %}";
 
         TrainingSequence sequence = replies(opens).conversation(TWO_TURNS, "i.");
 
         assertThat(text(sequence.promptTokens())).isEqualTo("[u]hi$;[a]");
-        assertThat(trained(sequence)).isEqualTo("ho$___________i.$");
+        assertThat(text(sequence.tokens())).isEqualTo("ho$;[u]o?$;[a]xi.$");
+        assertThat(trained(sequence)).isEqualTo("ho$____________i.$");
     }
 
     @Test
@@ -210,8 +213,8 @@ class CompletionEncoderTest {
         String forgetful = TURNS.replace("{{ m.content }}", "{{ m.content.split('.')[-1] }}")
                 + "{% if add_generation_prompt %}x{% endif %}";
         assertThatThrownBy(() -> replies(forgetful).completion(TWO_TURNS, "a.i"))
-                .hasMessage("Cannot locate the last assistant turn of a conversation: the model's chat template"
-                        + " omits part of it, such as its reasoning (use a template that keeps it)");
+                .hasMessage("Cannot train on the last assistant turn of a conversation: the model's chat template"
+                        + " omits part of its content (set the model's chat-template to one that keeps it)");
     }
 
     @Test

@@ -46,6 +46,13 @@ class TemplateTest {
         return rendered(template, JSON.createObjectNode());
     }
 
+    @Test
+    void aMapUnpacksIntoKeywordArguments() {
+        assertThat(rendered("{{ dict({'a': 1}, b=2, **{'c': 3}) }}")).isEqualTo("{'a': 1, 'b': 2, 'c': 3}");
+        assertThatThrownBy(() -> rendered("{{ dict(**[1]) }}"))
+                .hasMessageContaining("the argument after ** is list (must be dict)");
+    }
+
     @ParameterizedTest
     @MethodSource("expressions")
     void everyPartOfTheLanguageGivesWhatJinjaGives(JsonNode row) throws IOException {
