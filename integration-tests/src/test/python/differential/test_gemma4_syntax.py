@@ -1,6 +1,7 @@
 """Gemma 4's chat templates, reasoning and tool calls, against transformers and TRL."""
 
 import json
+import re
 from itertools import groupby
 
 import pytest
@@ -111,6 +112,11 @@ def model(waggle: SharedJvm, request: pytest.FixtureRequest) -> Gemma4:
     return Gemma4(waggle, request.param)
 
 
+def without_block(text: str, reasoning: str) -> str:
+    """Removes the last turn's reasoning and all tags, which Waggle writes where the template leaves them out."""
+    return re.sub(r"<\|channel>thought\n|\n?<channel\|>", "", text).replace(reasoning, "")
+
+
 @pytest.mark.parametrize("model", REVISED, indirect=True)
 @pytest.mark.parametrize("thinks", [False, True])
 def test_sft_trains_what_trl_does_and_no_tool_result(model: Gemma4, thinks: bool) -> None:
@@ -124,9 +130,13 @@ def test_sft_trains_what_trl_does_and_no_tool_result(model: Gemma4, thinks: bool
 
         assert as_trl["ids"] == expected["input_ids"], name
         assert model.trained(as_trl["ids"], as_trl["mask"]) == turns, name
-        assert model.tokenizer.decode(own["ids"]) == model.render(chat, **variables), name
+        text, trained = model.tokenizer.decode(own["ids"]), "".join(model.trained(own["ids"], own["mask"]))
+        reasoning = chat[-1].get("reasoning_content", "")
+        assert text.startswith(model.render(chat[:-1], add_generation_prompt=True, **variables)), name
+        assert without_block(text, reasoning) == without_block(model.render(chat, **variables), reasoning), name
+        assert reasoning in trained, name
         # Waggle's own preprocessing does not train the line break after a turn.
-        assert "".join(model.trained(own["ids"], own["mask"])) == "".join(turns).replace("<turn|>\n", "<turn|>"), name
+        assert without_block(trained, reasoning) == without_block("".join(turns), reasoning).replace("<turn|>\n", "<turn|>"), name
 
 
 @pytest.mark.parametrize("model", RELEASED, indirect=True)
@@ -135,7 +145,7 @@ def test_sft_trains_the_turns_of_the_first_templates(model: Gemma4) -> None:
 
     example = model.sft_example(chat, {"tools": TOOLS})
 
-    assert model.tokenizer.decode(example["ids"]) == model.render(chat, tools=TOOLS)
+    assert model.tokenizer.decode(example["ids"]) == model.render(chat[:-1], tools=TOOLS, add_generation_prompt=True) + "8<turn|>\n"
     calls = "<|tool_call>call:add{exact:true,terms:[1,-2.5]}<tool_call|>"
     assert model.trained(example["ids"], example["mask"]) == [text + "<turn|>" for text in (calls, "7.", "8")]
 

@@ -55,7 +55,12 @@ class Model:
         special = {"bos_token": "<s>", "eos_token": "</s>"}
         self.source = TEMPLATES[name]
         self.reference = PreTrainedTokenizerFast(tokenizer_object=rules(), chat_template=self.source, **special)
-        files = {"tokenizer.json": rules().to_str(), "tokenizer_config.json": json.dumps(special)}
+        stops = [rules().token_to_id(token) for token in ("</s>", "<|return|>")]
+        files = {
+            "tokenizer.json": rules().to_str(),
+            "tokenizer_config.json": json.dumps(special),
+            "generation_config.json": json.dumps({"eos_token_id": stops}),
+        }
         self.java, root = JavaClasses.of(waggle), waggle.jvm.org.waggle
         files = self.java.read(files | {"chat_template.jinja": self.source}, self.java.HashMap._java_lang_class)
         self.prompts = self.java.prompts(files, self.java.ChatRecipe("", self.java.HashMap()))

@@ -132,11 +132,17 @@ final class LastTurn {
         if (cue.filter(ReasoningCue::isClosed).isPresent()) {
             return LastReply.contains(turn, reasoning + known.withoutEmptyBlock(content));
         }
-        boolean opensBlock = content.stripLeading().startsWith(known.opening());
-        // A template that reads no tags writes an empty block before the content's own.
-        boolean hasTwoBlocks = opensBlock && known.beginsWithEmptyBlock(turn) && !known.beginsWithEmptyBlock(content);
-        boolean answersInBlock = cue.isPresent() && !opensBlock && !turn.contains(known.closing());
-        return !hasTwoBlocks && !answersInBlock && LastReply.contains(turn, reasoning + content);
+        return isWellFormed(turn, known) && LastReply.contains(turn, reasoning + content);
+    }
+
+    /** A template that reads no tags may add a block to the content's own, or leave the answer in an open one. */
+    private boolean isWellFormed(String turn, ReasoningTags known) {
+        String content = reply.content();
+        if (!content.stripLeading().startsWith(known.opening())) {
+            return cue.isEmpty() || turn.contains(known.closing());
+        }
+        boolean opensAgain = cue.isPresent() && turn.stripLeading().startsWith(known.opening());
+        return !opensAgain && (!known.beginsWithEmptyBlock(turn) || known.beginsWithEmptyBlock(content));
     }
 
     /** Returns the turn with its reasoning in tags, which the template is not allowed to see. */

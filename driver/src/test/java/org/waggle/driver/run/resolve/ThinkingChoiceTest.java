@@ -92,7 +92,7 @@ class ThinkingChoiceTest {
         String unstated = yaml("sft", "", REASONED);
         String stated = unstated.replace("variables: {}", "variables: {enable_thinking: 'true'}");
         Recipe chosen = read(unstated);
-        Recipe ofEarlierRelease = new RecipeReader(PhasePlugin.components(), context).read("", unstated, List.of());
+        Recipe ofEarlierRelease = new RecipeReader(PhasePlugin.components(), context).read("recipe.yaml", unstated, List.of());
 
         assertThat(continued(chosen, unstated, unstated)).isEqualTo(chosen);
         assertThat(continued(ofEarlierRelease, unstated, unstated)).isEqualTo(ofEarlierRelease);
