@@ -145,7 +145,9 @@ def test_sft_trains_the_turns_of_the_first_templates(model: Gemma4) -> None:
 
     example = model.sft_example(chat, {"tools": TOOLS})
 
-    assert model.tokenizer.decode(example["ids"]) == model.render(chat[:-1], tools=TOOLS, add_generation_prompt=True) + "8<turn|>\n"
+    assert (
+        model.tokenizer.decode(example["ids"]) == model.render(chat[:-1], tools=TOOLS, add_generation_prompt=True) + "8<turn|>\n"
+    )
     calls = "<|tool_call>call:add{exact:true,terms:[1,-2.5]}<tool_call|>"
     assert model.trained(example["ids"], example["mask"]) == [text + "<turn|>" for text in (calls, "7.", "8")]
 

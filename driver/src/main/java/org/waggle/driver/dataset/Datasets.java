@@ -119,7 +119,8 @@ public final class Datasets {
         log.accept("data: " + DataCounts.of(manifest));
         manifest.summary().forEach(line -> log.accept("  " + Term.plain(line)));
         manifest.warnings().forEach(log::warn);
-        return new SnapshotTask(settings, new SerializableStorage(HadoopSettings.of(spark)), folder.toString(), manifest);
+        return new SnapshotTask(
+                settings, new SerializableStorage(HadoopSettings.of(spark)), folder.toString(), manifest);
     }
 
     /**

@@ -40,7 +40,8 @@ record AssistantBlocks(Prompts prompts) {
     private boolean cutsReasoning() {
         ObjectNode probe = prompts.withSettings(ChatJson.userChat("Hi"));
         probe.withArray(Chats.MESSAGES).add(ChatJson.message("assistant", TAGS.around("waggleprobe") + "Hi"));
-        return TemplateProbe.unlessRefused(() -> new LastTurn(prompts::render, probe, Optional.of(TAGS)).cutsReasoning())
+        return TemplateProbe.unlessRefused(
+                        () -> new LastTurn(prompts::render, probe, Optional.of(TAGS)).cutsReasoning())
                 .orElse(false);
     }
 }

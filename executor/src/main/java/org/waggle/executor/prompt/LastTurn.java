@@ -71,7 +71,8 @@ final class LastTurn {
                 return prompt + text;
             }
             boolean isWhole = !part.path(GENERATION).asBoolean()
-                    && part.path(Chats.MESSAGES).size() == chat.path(Chats.MESSAGES).size();
+                    && part.path(Chats.MESSAGES).size()
+                            == chat.path(Chats.MESSAGES).size();
             return isWhole && !isOwn ? template.apply(question(part)) + text : template.apply(part);
         };
     }
@@ -83,12 +84,14 @@ final class LastTurn {
 
     /** Returns the generation prompt without its cue. */
     String header() {
-        return prompt.substring(0, prompt.length() - cue.map(ReasoningCue::text).orElse("").length());
+        return prompt.substring(
+                0, prompt.length() - cue.map(ReasoningCue::text).orElse("").length());
     }
 
     /** Returns the cue of the generation prompt, if the template's own rendering of the turn lacks it. */
     Optional<ReasoningCue> missingCue() {
-        return cue.filter(it -> !rendered.startsWith(prompt) && !turnIn(rendered).startsWith(it.text()));
+        return cue.filter(
+                it -> !rendered.startsWith(prompt) && !turnIn(rendered).startsWith(it.text()));
     }
 
     /** Whether the template's own rendering lacks reasoning that the message has in its content. */
@@ -106,7 +109,9 @@ final class LastTurn {
                         + " keeps it)"));
     }
 
-    /** Returns the first form of the turn that has all the content, changing the template's text as little as possible. */
+    /**
+     * Returns the first form of the turn that has all the content, changing the template's text as little as possible.
+     */
     private Optional<String> complete() {
         return Optional.of(rendered)
                 .filter(whole -> whole.startsWith(prompt))
@@ -156,8 +161,8 @@ final class LastTurn {
     }
 
     /**
-     * Returns the part of a rendering that follows the generation prompt without its cue. If the earlier messages differ
-     * from the prompt's, that is where the text before it agrees longest with the prompt's end.
+     * Returns the part of a rendering that follows the generation prompt without its cue. If the earlier messages
+     * differ from the prompt's, that is where the text before it agrees longest with the prompt's end.
      */
     private String turnIn(String whole) {
         String header = header();

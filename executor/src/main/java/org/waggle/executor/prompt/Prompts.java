@@ -62,7 +62,13 @@ public final class Prompts {
      * @throws RunException if the recipe requires chat formatting and the model has no template
      */
     public Prompts(Tokenizer tokenizer, Optional<ChatTemplate> template, PromptRecipe recipe) {
-        this(tokenizer, template, ImageProcessor.NONE, recipe, DAY, new Reader(Optional.empty(), Optional.empty(), true));
+        this(
+                tokenizer,
+                template,
+                ImageProcessor.NONE,
+                recipe,
+                DAY,
+                new Reader(Optional.empty(), Optional.empty(), true));
     }
 
     private Prompts(
@@ -175,8 +181,10 @@ public final class Prompts {
     /** Splits a token sequence into the input passages of a reward model; empty for a language model. */
     public Optional<List<Passage>> scored(MaskedTokens sequence) {
         int[] ids = sequence.ids();
-        return reader.encoder().map(format -> format.passages(new EncodedTexts(ids, new int[ids.length], new int[ids.length])))
-                .or(() -> reader.pooling().map(rule -> rule.passages(Arrays.copyOf(ids, sequence.firstTrained()), ids)));
+        return reader.encoder()
+                .map(format -> format.passages(new EncodedTexts(ids, new int[ids.length], new int[ids.length])))
+                .or(() ->
+                        reader.pooling().map(rule -> rule.passages(Arrays.copyOf(ids, sequence.firstTrained()), ids)));
     }
 
     /** Returns a problem's formatted prompt as text, with one placeholder for each image. */
@@ -245,9 +253,10 @@ public final class Prompts {
     private List<Passage> trained(Problem problem, ObjectNode chat, IntPredicate messages) {
         PromptImages images = images(problem);
         Function<ObjectNode, String> own = this::render;
-        Function<ObjectNode, String> asTrained = messages.test(chat.path(Chats.MESSAGES).size() - 1)
-                ? lastTurn(problem, chat).map(LastTurn::template).orElse(own)
-                : own;
+        Function<ObjectNode, String> asTrained =
+                messages.test(chat.path(Chats.MESSAGES).size() - 1)
+                        ? lastTurn(problem, chat).map(LastTurn::template).orElse(own)
+                        : own;
         List<Passage> passages = new Turns(tokenizer, asTrained.andThen(images::expanded), chat).passages(messages);
         if (passages.isEmpty()) {
             throw RunException.input(
@@ -330,7 +339,9 @@ public final class Prompts {
      * template yields one text, so it can apply only to joined input.
      */
     private boolean usesTranscript() {
-        return reader.encoder().filter(format -> settings.isEmpty() || format.input() != EncoderInput.JOINED).isPresent();
+        return reader.encoder()
+                .filter(format -> settings.isEmpty() || format.input() != EncoderInput.JOINED)
+                .isPresent();
     }
 
     String render(ObjectNode chat) {

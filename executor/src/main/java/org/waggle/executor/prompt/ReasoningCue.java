@@ -20,9 +20,12 @@ record ReasoningCue(ReasoningTags tags, String text) {
     }
 
     private static int begin(String prompt, ReasoningTags tags) {
-        int end = prompt.length() - (prompt.endsWith(tags.closing()) ? tags.closing().length() : 0);
+        int end = prompt.length()
+                - (prompt.endsWith(tags.closing()) ? tags.closing().length() : 0);
         String before = prompt.substring(0, end).stripTrailing();
-        return before.endsWith(tags.opening()) ? before.length() - tags.opening().length() : end;
+        return before.endsWith(tags.opening())
+                ? before.length() - tags.opening().length()
+                : end;
     }
 
     /** Whether it turns reasoning off. */

@@ -31,7 +31,9 @@ enum ReasoningTags {
 
     /** Returns the tags that a template's source mentions; empty for a model that does not reason in tags. */
     static Optional<ReasoningTags> of(ChatTemplate template) {
-        return Stream.of(values()).filter(tags -> template.mentions(tags.closing)).findFirst();
+        return Stream.of(values())
+                .filter(tags -> template.mentions(tags.closing))
+                .findFirst();
     }
 
     String opening() {

@@ -42,9 +42,7 @@ record StoredChats(Prompts prompts, Problem problem) {
     private String asTrained(ObjectNode chat) {
         return chat.path(GENERATION).asBoolean()
                 ? prompts.render(chat)
-                : prompts.lastTurn(problem, chat)
-                        .map(LastTurn::conversation)
-                        .orElseGet(() -> prompts.render(chat));
+                : prompts.lastTurn(problem, chat).map(LastTurn::conversation).orElseGet(() -> prompts.render(chat));
     }
 
     private List<ObjectNode> chats() {

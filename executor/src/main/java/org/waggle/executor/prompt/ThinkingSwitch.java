@@ -26,12 +26,13 @@ public final class ThinkingSwitch {
 
     /** As {@link #of(Prompts)}, for the template input of a prompt. */
     static Optional<ThinkingSwitch> of(Prompts prompts, ObjectNode question) {
-        return closedCue(prompts, question).flatMap(cue -> NAMES.stream()
-                .filter(name -> prompt(prompts, question.deepCopy().put(name, true))
-                        .filter(text -> closedCue(text).isEmpty())
-                        .isPresent())
-                .findFirst()
-                .map(name -> new ThinkingSwitch(name, cue.tags())));
+        return closedCue(prompts, question)
+                .flatMap(cue -> NAMES.stream()
+                        .filter(name -> prompt(prompts, question.deepCopy().put(name, true))
+                                .filter(text -> closedCue(text).isEmpty())
+                                .isPresent())
+                        .findFirst()
+                        .map(name -> new ThinkingSwitch(name, cue.tags())));
     }
 
     private static Optional<ReasoningCue> closedCue(Prompts prompts, ObjectNode question) {

@@ -36,7 +36,8 @@ public record TurnInspection(Prompts prompts, Preprocessing preprocessing, Strin
         Optional<String> unwanted = Optional.of(problem)
                 .filter(any -> Stream.of(ReasoningTags.values()).anyMatch(reply::reasons))
                 .flatMap(any -> unwantedReasoning(LastTurn.question(prompts.chat(problem, completion)), reply));
-        return preprocessing instanceof Preprocessing.Trl rules && problem.extra().containsKey(ReservedExtra.TOKENS)
+        return preprocessing instanceof Preprocessing.Trl rules
+                        && problem.extra().containsKey(ReservedExtra.TOKENS)
                 ? unwanted.or(() -> asInTrl(prompts.chat(problem, completion), rules))
                 : unwanted;
     }
@@ -49,19 +50,20 @@ public record TurnInspection(Prompts prompts, Preprocessing preprocessing, Strin
                         .formatted(
                                 new TextNode(cue.text()),
                                 ThinkingSwitch.of(prompts, question)
-                                        .map(it -> "use %s, or remove the reasoning".formatted(setting(it)))
+                                        .map(it -> "%s, or remove the reasoning".formatted(setting(it)))
                                         .orElse("remove the reasoning")));
     }
 
     private String setting(ThinkingSwitch thinking) {
-        return Term.SET.of("models.%s.prompts.variables.%s=true".formatted(model, thinking.name()));
+        return "set models.%s.prompts.variables.%s to the string \"true\"".formatted(model, thinking.name());
     }
 
     private Optional<String> asInTrl(ObjectNode chat, Preprocessing.Trl rules) {
         Function<ObjectNode, String> template = part -> rules.assistantOnlyLoss() && endsInReply(part)
                 ? new AssistantBlocks(prompts).text(part)
                 : prompts.render(part);
-        return TemplateProbe.unlessRefused(() -> asInTrl(new LastTurn(template, chat, ReasoningTags.of(prompts.template()))))
+        return TemplateProbe.unlessRefused(
+                        () -> asInTrl(new LastTurn(template, chat, ReasoningTags.of(prompts.template()))))
                 .flatMap(Function.identity());
     }
 
@@ -71,9 +73,10 @@ public record TurnInspection(Prompts prompts, Preprocessing preprocessing, Strin
 
     private static Optional<String> asInTrl(LastTurn turn) {
         if (turn.cutsReasoning()) {
-            return Optional.of(("as in TRL, the reasoning of completions is lost, because the model's chat template cuts"
-                            + " it (use TRL's training template for this model, or %s)")
-                    .formatted(STANDARD));
+            return Optional.of(
+                    ("as in TRL, the reasoning of completions is lost, because the model's chat template cuts"
+                                    + " it (use TRL's training template for this model, or %s)")
+                            .formatted(STANDARD));
         }
         String header = turn.header();
         String end = header.substring(Math.max(header.lastIndexOf('<'), Math.max(0, header.length() - SHOWN)));

@@ -126,7 +126,10 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
         int found = through.lastIndexOf(context, through.length() - turn.length() - context.length());
         int begin = found + context.length();
         // TRL's templates for Gemma 4 leave the reasoning of earlier turns out.
-        if (!through.endsWith(turn) || !through.startsWith(before) || found < 0 || through.startsWith(ReasoningTags.CHANNEL.opening(), begin)) {
+        if (!through.endsWith(turn)
+                || !through.startsWith(before)
+                || found < 0
+                || through.startsWith(ReasoningTags.CHANNEL.opening(), begin)) {
             return mark + turn + mark;
         }
         int trained = Math.max(begin, before.length());

@@ -31,7 +31,10 @@ class LastTurnTest {
             "opens", template(CUT, "<think>~"),
             "cuts", template(CUT, ""),
             "closes", template("{{ m.content }}", "{{ '' if enable_thinking else '<think></think>' }}"),
-            "adds", template("{{ '<think>' ~ m.reasoning_content ~ '</think>' if m.role[0] == 'a' }}{{ m.content }}", "<think>"),
+            "adds",
+                    template(
+                            "{{ '<think>' ~ m.reasoning_content ~ '</think>' if m.role[0] == 'a' }}{{ m.content }}",
+                            "<think>"),
             "plain", template("{{ m.content }}", ""));
 
     private static String template(String message, String cue) {
@@ -129,14 +132,17 @@ class LastTurnTest {
         assertThat(thinking.isNeededBy(ASKED, "<think>R</think>A")).isTrue();
         assertThat(thinking.isNeededBy(reasoning("A", "R"), "A")).isTrue();
         assertThat(thinking.isNeededBy(ASKED, "<think>\n</think>A")).isFalse();
-        assertThat(thinking.isNeededBy(Records.with(ASKED, "chat", own), "<think>R</think>A")).isFalse();
-        assertThat(ThinkingSwitch.of(prompts("closes", Map.of("enable_thinking", "true")))).isEmpty();
+        assertThat(thinking.isNeededBy(Records.with(ASKED, "chat", own), "<think>R</think>A"))
+                .isFalse();
+        assertThat(ThinkingSwitch.of(prompts("closes", Map.of("enable_thinking", "true"))))
+                .isEmpty();
         assertThat(ThinkingSwitch.of(prompts("opens"))).isEmpty();
     }
 
     private static Optional<String> warning(String name, Preprocessing preprocessing, String text) {
-        Problem problem =
-                preprocessing instanceof Preprocessing.Trl ? ReservedExtra.with(ASKED, ReservedExtra.TOKENS, "[]") : ASKED;
+        Problem problem = preprocessing instanceof Preprocessing.Trl
+                ? ReservedExtra.with(ASKED, ReservedExtra.TOKENS, "[]")
+                : ASKED;
         return new TurnInspection(prompts(name), preprocessing, "policy")
                 .disagreement(problem, text)
                 .map(Term::plain);
@@ -146,10 +152,11 @@ class LastTurnTest {
     void reasoningAfterAPromptThatTurnsItOffGetsAWarning() {
         assertThat(warning("closes", new Preprocessing.Standard(), "<think>R</think>A"))
                 .hasValue("completions have reasoning, but the generation prompt turns it off by ending in"
-                        + " \"<think></think>\" (use --set models.policy.prompts.variables.enable_thinking=true, or remove"
-                        + " the reasoning)");
+                        + " \"<think></think>\" (set models.policy.prompts.variables.enable_thinking to the string"
+                        + " \"true\", or remove the reasoning)");
         assertThat(warning("closes", new Preprocessing.Standard(), "A")).isEmpty();
-        assertThat(warning("opens", new Preprocessing.Standard(), "<think>R</think>A")).isEmpty();
+        assertThat(warning("opens", new Preprocessing.Standard(), "<think>R</think>A"))
+                .isEmpty();
     }
 
     @Test
@@ -158,8 +165,9 @@ class LastTurnTest {
         Preprocessing.Trl assistantOnly = Records.with(whole, "assistant-only-loss", true);
 
         assertThat(warning("cuts", whole, "<think>R</think>A"))
-                .hasValue("as in TRL, the reasoning of completions is lost, because the model's chat template cuts it (use"
-                        + " TRL's training template for this model, or --set task.preprocessing=standard)");
+                .hasValue(
+                        "as in TRL, the reasoning of completions is lost, because the model's chat template cuts it (use"
+                                + " TRL's training template for this model, or --set task.preprocessing=standard)");
         assertThat(warning("opens", whole, "A"))
                 .hasValue("as in TRL, completions are trained after \"<a>\", but sampled after \"<a><think>\\n\" (use"
                         + " --set task.preprocessing=standard)");

@@ -60,7 +60,15 @@ public record SnapshotTask(
 
     /** Opens the snapshot that has this manifest, which any release may have written. */
     public SnapshotTask(RowTask settings, SerializableStorage hadoop, String folder, SnapshotManifest manifest) {
-        this(settings, hadoop, folder, manifest.parts(), manifest.absent().keySet(), manifest.sourceColumns(), manifest.version(), UUID.randomUUID());
+        this(
+                settings,
+                hadoop,
+                folder,
+                manifest.parts(),
+                manifest.absent().keySet(),
+                manifest.sourceColumns(),
+                manifest.version(),
+                UUID.randomUUID());
     }
 
     /** Returns this task without the problems whose completion is labelled as bad. */

@@ -68,14 +68,17 @@ record ThinkingChoice(RunResolutionContext context) {
                 .filter(thinking -> isNeeded(thinking, rows, phase));
         needed.ifPresent(thinking -> context.decided(
                 "models.%s.prompts.variables.%s".formatted(name, thinking.name()),
-                "true",
+                "\"true\"",
                 "the completions have reasoning"));
-        return needed.map(thinking -> with(recipe, name, thinking.name(), "true")).orElse(recipe);
+        return needed.map(thinking -> with(recipe, name, thinking.name(), "true"))
+                .orElse(recipe);
     }
 
     private Map<String, String> files(ModelRecipe.Pretrained model) {
-        Map<String, String> files =
-                ModelSource.resolve(context.storage(), model.path()).folder().spec().files();
+        Map<String, String> files = ModelSource.resolve(context.storage(), model.path())
+                .folder()
+                .spec()
+                .files();
         if (model.chatTemplate().isEmpty()) {
             return files;
         }
@@ -115,8 +118,8 @@ record ThinkingChoice(RunResolutionContext context) {
     }
 
     private List<JsonNode> firstRows(SparkSession spark, RowTask task) {
-        Source source =
-                Source.open(spark, task, new DataOrigins(spark, context.storage()).all(task), Source.Selection.WITH_ROLE);
+        Source source = Source.open(
+                spark, task, new DataOrigins(spark, context.storage()).all(task), Source.Selection.WITH_ROLE);
         return source.rows().takeAsList(ROWS).stream()
                 .flatMap(row -> source.decoder().tryDecode(row).stream())
                 .toList();
@@ -126,7 +129,8 @@ record ThinkingChoice(RunResolutionContext context) {
     static Recipe keptIn(Recipe recipe, BegunRun run) {
         Recipe kept = recipe;
         for (String name : recipe.models().keySet()) {
-            if (StoredPrompts.ofRun(run.source(), run.recipe(), name).orElse(null) instanceof PromptRecipe.Chat stored) {
+            if (StoredPrompts.ofRun(run.source(), run.recipe(), name).orElse(null)
+                    instanceof PromptRecipe.Chat stored) {
                 for (String variable : ThinkingSwitch.NAMES) {
                     String value = stored.variables().get(variable);
                     if (value != null && !run.given().orElse("").contains(variable + ":")) {

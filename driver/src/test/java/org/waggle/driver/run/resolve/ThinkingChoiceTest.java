@@ -66,16 +66,19 @@ class ThinkingChoiceTest {
 
     @Test
     void reasoningInMoreThanOneRowOfTwentyTurnsTheSwitchOn() throws IOException {
-        assertThat(variables(read(yaml("sft", "", PLAIN.repeat(19) + REASONED)))).isEmpty();
-        assertThat(variables(read(yaml("sft", "", PLAIN.repeat(18) + REASONED)))).isEqualTo(ON);
+        assertThat(variables(read(yaml("sft", "", PLAIN.repeat(19) + REASONED))))
+                .isEmpty();
+        assertThat(variables(read(yaml("sft", "", PLAIN.repeat(18) + REASONED))))
+                .isEqualTo(ON);
         assertThat(context.decisions())
-                .contains("models.policy.prompts.variables.enable_thinking: true (the completions have reasoning)");
+                .contains("models.policy.prompts.variables.enable_thinking: \"true\" (the completions have reasoning)");
     }
 
     @Test
     void soDoesSeparateReasoningInAPair() throws IOException {
-        String pair = "{'prompt': [{'role': 'user', 'content': 'Q'}], 'rejected': [{'role': 'assistant', 'content': 'B'}],"
-                + " 'chosen': [{'role': 'assistant', 'content': 'A', 'reasoning_content': 'R'}]}\n";
+        String pair =
+                "{'prompt': [{'role': 'user', 'content': 'Q'}], 'rejected': [{'role': 'assistant', 'content': 'B'}],"
+                        + " 'chosen': [{'role': 'assistant', 'content': 'A', 'reasoning_content': 'R'}]}\n";
 
         assertThat(variables(read(yaml("dpo", "", pair)))).isEqualTo(ON);
     }
@@ -84,7 +87,8 @@ class ThinkingChoiceTest {
     void aStatedValueAndTrlsPreprocessingAreLeftAlone() throws IOException {
         assertThat(variables(read(yaml("sft", "enable_thinking: 'false'", REASONED))))
                 .isEqualTo(Map.of("enable_thinking", "false"));
-        assertThat(variables(read(yaml("sft", "", REASONED), "task.preprocessing=trl"))).isEmpty();
+        assertThat(variables(read(yaml("sft", "", REASONED), "task.preprocessing=trl")))
+                .isEmpty();
     }
 
     @Test
@@ -92,7 +96,8 @@ class ThinkingChoiceTest {
         String unstated = yaml("sft", "", REASONED);
         String stated = unstated.replace("variables: {}", "variables: {enable_thinking: 'true'}");
         Recipe chosen = read(unstated);
-        Recipe ofEarlierRelease = new RecipeReader(PhasePlugin.components(), context).read("recipe.yaml", unstated, List.of());
+        Recipe ofEarlierRelease =
+                new RecipeReader(PhasePlugin.components(), context).read("recipe.yaml", unstated, List.of());
 
         assertThat(continued(chosen, unstated, unstated)).isEqualTo(chosen);
         assertThat(continued(ofEarlierRelease, unstated, unstated)).isEqualTo(ofEarlierRelease);

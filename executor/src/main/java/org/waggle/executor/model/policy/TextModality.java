@@ -117,7 +117,9 @@ record TextModality(TextShape shape) implements Modality {
             return prompts;
         }
         ClassifierConfig config = ClassifierConfig.of(spec.files());
-        return config.scoredToken() == ScoredToken.LAST ? prompts.pooled(new Pooling(config.padding())) : prompts.scoring();
+        return config.scoredToken() == ScoredToken.LAST
+                ? prompts.pooled(new Pooling(config.padding()))
+                : prompts.scoring();
     }
 
     @Override
