@@ -252,11 +252,10 @@ public final class Prompts {
 
     private List<Passage> trained(Problem problem, ObjectNode chat, IntPredicate messages) {
         PromptImages images = images(problem);
-        Function<ObjectNode, String> own = this::render;
         Function<ObjectNode, String> asTrained =
                 messages.test(chat.path(Chats.MESSAGES).size() - 1)
-                        ? lastTurn(problem, chat).map(LastTurn::template).orElse(own)
-                        : own;
+                        ? lastTurn(problem, chat).map(LastTurn::template).orElse(this::render)
+                        : this::render;
         List<Passage> passages = new Turns(tokenizer, asTrained.andThen(images::expanded), chat).passages(messages);
         if (passages.isEmpty()) {
             throw RunException.input(
