@@ -5,7 +5,7 @@ import re
 from collections import Counter
 from collections.abc import Callable
 from contextlib import suppress
-from functools import cache
+from functools import cache, partial
 from importlib.resources import files
 from itertools import cycle
 from pathlib import Path
@@ -136,7 +136,21 @@ def _compare(waggle: Waggle, row: Row, name: str, expected: Callable[..., list[o
         with intended("omitted-tool-calls"), pytest.raises(Py4JJavaError, match="chat template leaves it out"):
             waggle.of_row(row)
         return
+    with intended("last-turn-follows-the-prompt"):
+        # test_last_turn.py checks these.
+        if _leaves_out_its_prompt(_with_tools_as_text(row, name), tokenizer):
+            return
     assert _view(waggle.of_row(row), tokenizer, row) == wanted, (name, row)
+
+
+def _leaves_out_its_prompt(row: Row, tokenizer: PreTrainedTokenizerFast) -> bool:
+    """Whether the template renders a row's last turn after other text than its generation prompt."""
+    last = next((row[key] for key in ("messages", "completion", "chosen") if key in row), None)
+    if not isinstance(last, list):
+        return False
+    chat = row.get("prompt", []) + last
+    render = partial(tokenizer.apply_chat_template, tools=row.get("tools"), tokenize=False, **row.get("chat_template_kwargs", {}))
+    return not render(chat).startswith(render(chat[:-1], add_generation_prompt=True))
 
 
 def _compare_exactly(waggle: Waggle, row: Row, name: str) -> None:
