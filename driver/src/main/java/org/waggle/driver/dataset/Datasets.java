@@ -120,12 +120,7 @@ public final class Datasets {
         manifest.summary().forEach(line -> log.accept("  " + Term.plain(line)));
         manifest.warnings().forEach(log::warn);
         return new SnapshotTask(
-                settings,
-                new SerializableStorage(HadoopSettings.of(spark)),
-                folder.toString(),
-                manifest.parts(),
-                manifest.absent().keySet(),
-                manifest.sourceColumns());
+                settings, new SerializableStorage(HadoopSettings.of(spark)), folder.toString(), manifest);
     }
 
     /**
