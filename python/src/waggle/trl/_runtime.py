@@ -81,6 +81,7 @@ TRAINED_BY_TRL = (
     "missing-stop-token",
     "no-update",
     "other-chat-template",
+    "reference-prompts-differ",
     "repeated-prompts",
     "template-omits-part",
     "unbalanced-labels",

@@ -1,7 +1,6 @@
 """With an export's standard files alone, transformers prompts a model as training did. Waggle sees the originals."""
 
 import json
-import re
 import shutil
 from pathlib import Path
 
@@ -25,8 +24,7 @@ USER = [{"role": "user", "content": "What is 5 + 1?"}]
 TOOLS = [{"type": "function", "function": {"name": "add", "description": "Adds é.", "parameters": {"type": "object"}}}]
 CALLS = [{"type": "function", "function": {"name": "add", "arguments": arguments}} for arguments in ({"a": "<5>"}, {})]
 EPISODE = [*USER, {"role": "assistant", "content": "", "tool_calls": CALLS}, *({"role": "tool", "content": n} for n in "67")]
-# Waggle cannot parse the templates of DeepSeek-V4.1, whose architecture it lacks too.
-TEMPLATES = sorted(file.stem for file in FOLDER.glob("*.jinja") if not re.search("training|deepseekv4_1", file.stem))
+TEMPLATES = sorted(file.stem for file in FOLDER.glob("*.jinja") if "training" not in file.stem)
 
 
 def trained(folder: Path, template: str | None = None, **settings: object) -> Path:

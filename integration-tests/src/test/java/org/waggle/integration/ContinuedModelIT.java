@@ -144,7 +144,7 @@ class ContinuedModelIT {
     }
 
     @Test
-    void aTeacherWithAnotherFormatIsReported() throws IOException {
+    void aTeacherWithAnotherFormatStopsTheRun() throws IOException {
         String recipe = """
                 models: {policy: {path: '%s'}}
                 task: {path: '%s', columns: {prompt: ticket}}
@@ -155,6 +155,7 @@ class ContinuedModelIT {
         Waggle.Outcome other = Waggle.run("check", file);
         Waggle.Outcome same = Waggle.run("check", file, "--set=models.policy.prompts.system=Return JSON.");
 
+        assertThat(other.code()).isEqualTo(2);
         assertThat(other.out() + other.err()).contains("reference-prompts-differ", "system: Return JSON.");
         assertThat(same.code()).as(same.err()).isZero();
         assertThat(same.out() + same.err()).doesNotContain("reference-prompts-differ");

@@ -120,7 +120,7 @@ public enum WarningKind {
     REPEATED_SEEDS(
             "Rows with the same prompt and seed get the same samples. Set `n` for several samples of a row, or `seed_column` to a column that tells the rows apart."),
     REFERENCE_PROMPTS_DIFFER(
-            "A teacher or reference model scores the policy's tokens, so it gets the policy's prompts, but it was trained with another system message or prompt format. Give the policy the same `prompts`, unless the difference is intended."),
+            "A teacher or reference model scores the policy's tokens, so it gets the policy's prompts, but it was trained with another system message or prompt format. Give the policy the same `prompts`, or allow this if the difference is intended."),
     PROMPT_COLUMNS_ADDED(
             "Batch inference adds columns such as a context to the prompts, as training on this table would. Drop or rename a column to leave it out."),
     PROMPT_COLUMNS_OMITTED(
@@ -281,6 +281,7 @@ public enum WarningKind {
             UNREAD_IMAGES,
             AMBIGUOUS_COLUMN,
             MOST_ROWS_DROPPED,
+            REFERENCE_PROMPTS_DIFFER,
             MISSING_CAPTIONS,
             UNAPPLIED_ATTENTION_MASK,
             UNBALANCED_LABELS,

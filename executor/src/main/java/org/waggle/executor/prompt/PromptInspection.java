@@ -27,12 +27,13 @@ public record PromptInspection(Prompts prompts) {
 
     /** Returns the name of a tool call's argument that reaches the template as null, if a problem has one. */
     public Optional<String> nullArgument(Problem problem) {
-        return new StoredChats(prompts, problem).chats().stream()
-                .flatMap(chat -> OpenAiToolCalls.functions(chat).stream())
-                .flatMap(call -> call.path(OpenAiToolCalls.ARGUMENTS).properties().stream())
-                .filter(argument -> argument.getValue().isNull())
-                .map(Map.Entry::getKey)
-                .findFirst();
+        return new StoredChats(prompts, problem)
+                .chats().stream()
+                        .flatMap(chat -> OpenAiToolCalls.functions(chat).stream())
+                        .flatMap(call -> call.path(OpenAiToolCalls.ARGUMENTS).properties().stream())
+                        .filter(argument -> argument.getValue().isNull())
+                        .map(Map.Entry::getKey)
+                        .findFirst();
     }
 
     /** Whether the chat template is applied to a problem. */
