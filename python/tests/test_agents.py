@@ -96,7 +96,9 @@ def test_tools_train_resume_to_the_same_weights_and_transform(spark, policy, tmp
     played = model.transform(QUESTIONS, **sampling).collect()
     loaded = waggle.Model.load(model.path)
     assert loaded.transform(QUESTIONS, tools=[lookup], max_tool_calling_iterations=1, **sampling).collect() == played
-    assert loaded.transform(QUESTIONS).columns == ["prompt", "count", "answer", "answer_reason"]
+    with pytest.raises(waggle.Error, match="Missing value: environment"):
+        loaded.transform(QUESTIONS)
+    assert loaded.transform(QUESTIONS, environment="none").columns == ["prompt", "count", "answer", "answer_reason"]
     assert any(row.answer == MODELS["ANSWER"] and len(row.answer_episode.turns) > 1 for row in played)
     (schema,) = json.loads(played[0].answer_episode.opening)["tools"]
     assert schema["function"]["parameters"]["properties"]["item"]["enum"] == ["tea", "jam"]

@@ -139,7 +139,7 @@ class Environment:
         if not self:
             raise ArgumentError("Cannot use episodes without tools or an environment")
         if not self.has_code and isinstance(self.environment, str) and not episodes and not self.episodes():
-            return "" if self.environment == "none" else self.environment  # It may be a run folder or a file.
+            return self.environment  # It may be "none", a run folder or a file.
         code = Bundle()
         entry = self.entry(code)
         keys = {

@@ -177,9 +177,9 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
     }
 
     /**
-     * The environment for multi-turn episodes; empty for single turns. Accepts a run folder, or YAML (inline or a file)
-     * with one environment or the keys {@code environment} and {@code episodes}. {@link #load} clears it, because a
-     * loaded model must not bring executable code with it.
+     * The environment for multi-turn episodes, or {@code none}; a model that was trained in one needs either. Accepts a
+     * run folder, or YAML (inline or a file) with one environment or the keys {@code environment} and {@code episodes}.
+     * {@link #load} clears it, because a loaded model must not bring executable code with it.
      */
     public Param<String> environment() {
         return environment;
@@ -332,6 +332,12 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
                     draws,
                     getOrDefault(environment));
         }
+        if (getOrDefault(environment).isEmpty()
+                && getOrDefault(replyCol).isEmpty()
+                && model.model().limitsOfEpisodes().isPresent()) {
+            throw RunException.input(
+                    "Missing value: environment (the model was trained in one; name its run to use its code, or none for single turns)");
+        }
         int usual = MAX_TOKENS < model.contextLength() ? MAX_TOKENS : model.contextLength() / 2;
         if (hasSampler() && getOrDefault(replyCol).isEmpty()) {
             SamplerSpec spec = new SamplerSpec("sampler", getOrDefault(sampler()), "reward", getOrDefault(reward()));
@@ -346,13 +352,14 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
     }
 
     private boolean hasEnvironment() {
-        if (!getOrDefault(environment).isEmpty() && !getOrDefault(replyCol).isEmpty()) {
+        boolean isNamed = !List.of("", "none").contains(getOrDefault(environment));
+        if (isNamed && !getOrDefault(replyCol).isEmpty()) {
             throw RunException.input("Invalid replyCol: it cannot be combined with an environment (unset one)");
         }
-        if (!getOrDefault(environment).isEmpty() && hasSampler()) {
+        if (isNamed && hasSampler()) {
             throw RunException.input("Invalid sampler: it cannot be combined with an environment (unset one)");
         }
-        return !getOrDefault(environment).isEmpty();
+        return isNamed;
     }
 
     @Override

@@ -21,12 +21,15 @@ import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
+import org.waggle.driver.run.resolve.EnvironmentSpec;
+import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.Versions;
 import org.waggle.driver.table.ImageTables;
 import org.waggle.driver.table.RowSampling;
 import org.waggle.driver.table.TableModel;
 import org.waggle.driver.table.TableTraining;
 import org.waggle.driver.table.TrainedColumns;
+import org.waggle.executor.model.RunFolders;
 
 /**
  * Trains a language model on a DataFrame, using a named method or a recipe.
@@ -206,9 +209,12 @@ public final class PolicyTrainer extends Estimator<PolicyModel> implements Defau
     public PolicyModel fit(Dataset<?> table) {
         transformSchema(table.schema());
         String folder = train(table.toDF());
+        TableModel trained = TableModel.open(table.sparkSession(), folder);
+        RunFolders runs = new RunFolders(HadoopSettings.storage(table.sparkSession()));
         return new PolicyModel()
                 .setSource(folder)
-                .fittedOn(TrainedColumns.prompt(TableModel.open(table.sparkSession(), folder)))
+                .setEnvironment(EnvironmentSpec.typeOfRun(runs, folder).isPresent() ? folder : "")
+                .fittedOn(TrainedColumns.prompt(trained))
                 .setOutputCol(getOrDefault(outputCol))
                 .setParent(this);
     }
