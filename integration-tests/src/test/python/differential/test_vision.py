@@ -191,6 +191,8 @@ def test_images_that_the_model_does_not_see_are_reported(photos, folder, tmp_pat
     assert "unread-columns" in names(folder.parent / "decoder", "text", {"models.policy.prompts": "plain"}, **blind)
     with pytest.raises(waggle.Error, match=r"(?s)Cannot start the run.*does not see column 'image'"):
         names(folder, "listed", listed, **blind)
+    with pytest.raises(waggle.Error, match=r"(?s)Cannot start the run.*does not see column 'photo'"):
+        waggle.Sft(folder, **blind).fit(photos.withColumnRenamed("image", "photo"), run=tmp_path / "renamed")
     assert not {"unread-images", "unread-columns"} & names(folder, "named", inputCol="prompt")
 
 

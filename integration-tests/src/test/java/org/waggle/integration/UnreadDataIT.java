@@ -90,9 +90,10 @@ class UnreadDataIT {
                 "'category':'<billing|delivery>'",
                 "'label':<0|1>",
                 "'label':<true|false>",
-                "'ticket_type':'<bug|idea>'"
+                "'ticket_type':'<bug|idea>'",
+                "'reply':'We sent parcel 9# today.'"
             })
-    void sftStopsAtTextsWithClassesUntilItKnowsWhichToLearn(String column) throws IOException {
+    void sftStopsAtTextsWithClassesOrRepliesUntilItKnowsWhichToLearn(String column) throws IOException {
         String task = rows("a.jsonl", "{'text':'Please help me with order 77#.',%s}".formatted(column));
 
         data.shown(task, "sft");
@@ -101,6 +102,17 @@ class UnreadDataIT {
                 .asString()
                 .contains("task.columns.prompt=text --set task.columns.answer=", "task.columns.text=text");
         data.shown(task, "sft", "task.columns.text=text");
+        assertThat(data.refusals()).isEmpty();
+    }
+
+    @Test
+    void sftStopsIfOnlyAnUnreadColumnTellsThePromptsApart() throws IOException {
+        data.shown(
+                rows("a.jsonl", "{'instruction':'Rate it.','review':'I gave it 9# tries.','output':'<good|bad>'}"),
+                "sft");
+        assertThat(data.refusals()).singleElement().asString().contains("{review} {instruction}");
+
+        data.shown(rows("b.jsonl", "{'instruction':'Write a poem.','output':'Poem #'}"), "sft");
         assertThat(data.refusals()).isEmpty();
     }
 

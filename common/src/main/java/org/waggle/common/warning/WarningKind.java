@@ -16,7 +16,7 @@ public enum WarningKind {
     UNREAD_IMAGES(
             "The model reads images, and the data have a column of them that has no role, so the model answers without seeing them. Add `prompt_images: COLUMN` to `task.columns`. Web addresses are not downloaded, so store the files or their paths."),
     AMBIGUOUS_COLUMN(
-            "A column without a role seems to hold the classes of the texts that SFT would learn to write, or to mark test rows that would be trained on. Name the columns to read in `task.columns`, or rename a column of marks to `split`."),
+            "A column without a role seems to hold the classes or replies of the texts that SFT would learn to write, or the marks of test rows that would be trained on. Name the columns to read in `task.columns`, or rename a column of marks to `split`."),
     UNREAD_MESSAGE_KEYS(
             "A key of a message, a content part or a template variable changes neither the tokens nor the loss mask. Move text into `content` and calls into `tool_calls`, mask a turn with `weight: 0`, or use a chat template that reads the key."),
     UNKNOWN_ROLES(
@@ -38,7 +38,7 @@ public enum WarningKind {
     STRUCTURE_AS_TEXT(
             "A list or an object reaches the model as text, usually with its brackets and quotes. Name one item in `task.columns`, as in `answer.0`, give a conversation the role `messages`, or build the text with a template or SQL."),
     REPEATED_PROMPTS(
-            "Nearly all rows have the same prompt, although their answers or tests differ. The prompt's column probably holds an instruction, and another one the problem. Name that one in `task.columns`, or join both with a template."),
+            "Nearly all rows have the same prompt, although their answers, their tests or an unread text differ. The prompt's column probably holds an instruction, and another one the problem. Name that one in `task.columns`, or join both with a template."),
     UNBALANCED_LABELS(
             "All rows for KTO have one label, so the model would only learn to raise, or only to lower, their probability. Check the column of the labels, or add rows of the other kind."),
     CONTROL_TOKENS(

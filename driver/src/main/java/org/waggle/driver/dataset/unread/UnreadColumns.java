@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.waggle.common.data.Split;
 import org.waggle.common.message.Term;
 import org.waggle.common.warning.Warning;
@@ -22,39 +23,56 @@ import org.waggle.executor.prompt.task.RowTask;
  * @param isReadElsewhere tests a column's name for whether a reward, an environment or a series reads it
  */
 public record UnreadColumns(RowTask settings, boolean imitates, Predicate<String> isReadElsewhere) {
-    /** Returns the warning, if any column deserves it. */
-    public Optional<Warning> of(ColumnSurvey survey) {
+    /**
+     * Returns the list of those columns, and a refusal if one of them may be what the run is about.
+     *
+     * @param sharePrompts whether nearly all rows have one of a few prompts
+     */
+    public List<Warning> of(ColumnSurvey survey, boolean sharePrompts) {
         List<Map.Entry<String, ColumnContent>> unread = survey.contents().entrySet().stream()
                 .filter(column -> matters(ColumnName.of(leaf(column.getKey())), column.getValue()))
                 .filter(column -> !isReadElsewhere.test(column.getKey())
                         && !isReadElsewhere.test(column.getKey().replaceFirst("(?s)\\..*", "")))
                 .toList();
-        return unread.stream()
+        Optional<Warning> refusal = unread.stream()
                 .filter(column -> column.getValue().varies() && !settings.hasTrainersColumns())
-                .flatMap(column -> ambiguity(column.getKey(), column.getValue()).stream())
-                .findFirst()
-                .map(WarningKind.AMBIGUOUS_COLUMN::of)
-                .or(() -> listed(unread));
+                .flatMap(column -> ambiguity(column.getKey(), column.getValue(), sharePrompts).stream())
+                .findFirst();
+        return Stream.concat(refusal.stream(), listed(unread).stream()).toList();
     }
 
-    private Optional<String> ambiguity(String column, ColumnContent content) {
+    private Optional<Warning> ambiguity(String column, ColumnContent content, boolean sharePrompts) {
         if (content.splits() == content.rows() && settings.heldOut() instanceof HeldOut.Marked) {
-            return Optional.of(
+            return Optional.of(WarningKind.AMBIGUOUS_COLUMN.of(
                     "column %s has the names of splits, such as %s, but all its rows would be trained on (to hold them out, rename it to split; to train on all, use %s)"
                             .formatted(
                                     Quote.of(column),
                                     content.sample(),
-                                    Term.SET.of("task.held-out=" + Split.HELD_OUT_SHARE)));
+                                    Term.SET.of("task.held-out=" + Split.HELD_OUT_SHARE))));
         }
-        // A nested field describes where its document is from.
-        return column.equals(leaf(column)) && isClassOfText(ColumnName.of(column), content)
-                ? Optional.of(unreadClasses(column, content))
-                : Optional.empty();
+        ColumnName name = ColumnName.of(column);
+        // A nested field describes where its row is from.
+        if (!imitates || !column.equals(leaf(column))) {
+            return Optional.empty();
+        }
+        boolean isText = !name.isMetadata() && content.isUsual(content.phrases());
+        if (RowTask.isPlainText(settings.columns())) {
+            return Optional.of(WarningKind.AMBIGUOUS_COLUMN.of(unreadReplies(column, content)))
+                    .filter(any -> isText || isClassOfText(name, content));
+        }
+        return Optional.of(WarningKind.REPEATED_PROMPTS.of(
+                        "nearly all rows share their prompt, and the model would not see column %s, such as %s (set task.columns, now %s%s)"
+                                .formatted(
+                                        Quote.of(column),
+                                        content.sample(),
+                                        roles(),
+                                        template(List.of(Map.entry(column, content))))))
+                .filter(any -> isText && sharePrompts);
     }
 
-    private String unreadClasses(String column, ColumnContent content) {
+    private String unreadReplies(String column, ColumnContent content) {
         String text = settings.columns().getOrDefault(RowTask.TEXT, RowTask.TEXT);
-        return "the model would learn to write the texts, and not their classes in column %s, such as %s (to learn the classes, use %s; to learn the texts, %s)"
+        return "the model would learn to write the texts, and not column %s, such as %s (to learn that column, use %s; to learn the texts, %s)"
                 .formatted(
                         Quote.of(column),
                         content.sample(),

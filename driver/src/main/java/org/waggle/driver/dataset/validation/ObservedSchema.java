@@ -135,14 +135,13 @@ public record ObservedSchema(
         // Spark's binaryFile source names the file that the images' column holds.
         Predicate<String> isFileName = column -> column.equals("path")
                 && PromptImageColumn.FILE_CONTENT.equals(settings.columns().get(RowTask.IMAGES));
-        new UnreadColumns(
+        warnings.addAll(new UnreadColumns(
                         settings,
                         consumers.imitate(),
                         code.or(consumers.newDataColumn()::equalsIgnoreCase)
                                 .or(settings.heldOut()::readsColumn)
                                 .or(isFileName))
-                .of(survey.columns())
-                .ifPresent(warnings::add);
+                .of(survey.columns(), survey.prompts().areShared()));
         warnings.addAll(survey.findings().warnings(locations, code));
         return warnings;
     }

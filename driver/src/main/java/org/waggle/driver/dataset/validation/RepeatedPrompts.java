@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.waggle.common.data.Problem;
 import org.waggle.common.warning.Warning;
 import org.waggle.common.warning.WarningKind;
@@ -52,13 +53,28 @@ public final class RepeatedPrompts implements Serializable {
         later.prompts.forEach(this::merge);
     }
 
-    Optional<Warning> warning() {
-        List<Repeats> common = prompts.values().stream()
-                .filter(prompt -> prompt.varies() && prompt.rows() >= MIN_ROWS)
+    /** Returns whether nearly all rows have one of a few prompts, without a {@link #warning} that says so. */
+    boolean areShared() {
+        return rows > 0
+                && rowsOf(common(any -> true)) >= NEARLY_ALL * rows
+                && warning().isEmpty();
+    }
+
+    private List<Repeats> common(Predicate<Repeats> counts) {
+        return prompts.values().stream()
+                .filter(prompt -> prompt.rows() >= MIN_ROWS && counts.test(prompt))
                 .sorted(Comparator.comparingLong(Repeats::rows).reversed())
                 .limit(VERSIONS)
                 .toList();
-        long repeated = common.stream().mapToLong(Repeats::rows).sum();
+    }
+
+    private static long rowsOf(List<Repeats> common) {
+        return common.stream().mapToLong(Repeats::rows).sum();
+    }
+
+    Optional<Warning> warning() {
+        List<Repeats> common = common(Repeats::varies);
+        long repeated = rowsOf(common);
         return common.stream()
                 .findFirst()
                 .filter(any -> repeated >= NEARLY_ALL * rows)
