@@ -72,7 +72,21 @@ def test_such_a_variable_reaches_the_examples_of_sft_and_the_rows_that_the_scrip
 def test_such_a_variable_reaches_both_sides_of_a_pair(name, tmp_path, capsys):
     trainer(name, tmp_path, CHATS[name], without_thinking()).train()
 
-    assert capsys.readouterr().out.count("<think>") == 2
+    lines = capsys.readouterr().out.splitlines()
+    assert sum("tokens): " in line and "<think>" in line for line in lines) == 2
+
+
+def test_a_turn_that_lacks_its_prompts_ending_gets_a_warning_whose_remedy_works(tmp_path, capsys):
+    tokenizer = AutoTokenizer.from_pretrained(BASE)
+    tokenizer.chat_template += "{{ '<think></think>' if add_generation_prompt }}"
+
+    def printed(folder, **settings):
+        args = trl.DPOConfig(tmp_path / folder, **FAST, recipe_settings=settings)
+        trl.DPOTrainer(BASE, args=args, train_dataset=[CHATS["DPO"]] * 8, processing_class=tokenizer).train()
+        return capsys.readouterr().out
+
+    assert "but sampled after" in printed("trl")
+    assert printed("standard", **{"task.preprocessing": "standard"}).count("<think></think>[[") == 2
 
 
 @pytest.mark.parametrize("name", CHATS)
