@@ -5,8 +5,10 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Optional;
 import java.util.function.Function;
+import org.waggle.common.data.Problem;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.RunException;
+import org.waggle.executor.text.tokenizer.ReservedExtra;
 
 /**
  * The assistant turn that ends a conversation, as the model would write it. <b>It follows the generation prompt, and
@@ -45,6 +47,15 @@ final class LastTurn {
         this.prompt = template.apply(question);
         this.cue = ReasoningCue.of(prompt);
         this.tags = cue.map(ReasoningCue::tags).or(() -> known);
+    }
+
+    /** Returns the turn that ends a conversation; empty if the conversation is trained as the template renders it. */
+    static Optional<LastTurn> of(Prompts prompts, Problem problem, ObjectNode chat) {
+        boolean isAsRendered = problem.extra().containsKey(ReservedExtra.AS_RENDERED)
+                || problem.extra().containsKey(ReservedExtra.TOKENS);
+        return prompts.generates() && !isAsRendered && LastReply.isIn(chat.path(Chats.MESSAGES))
+                ? Optional.of(new LastTurn(prompts::render, chat, ReasoningTags.of(prompts.template(chat))))
+                : Optional.empty();
     }
 
     /** Returns the template input that prompts for a conversation's last message. */

@@ -42,10 +42,12 @@ record StoredChats(Prompts prompts, Problem problem) {
     private String asTrained(ObjectNode chat) {
         return chat.path(GENERATION).asBoolean()
                 ? prompts.render(chat)
-                : prompts.lastTurn(problem, chat).map(LastTurn::conversation).orElseGet(() -> prompts.render(chat));
+                : LastTurn.of(prompts, problem, chat)
+                        .map(LastTurn::conversation)
+                        .orElseGet(() -> prompts.render(chat));
     }
 
-    private List<ObjectNode> chats() {
+    List<ObjectNode> chats() {
         return Stream.of(ReservedExtra.REPLY, ReservedExtra.CHOSEN, ReservedExtra.REJECTED)
                 .map(key -> ChatJson.stored(problem, key))
                 .distinct()

@@ -1,0 +1,54 @@
+package org.waggle.executor.prompt;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Set;
+import org.waggle.common.episode.Chats;
+import org.waggle.common.storage.Json;
+
+/**
+ * Undoes what Arrow does to the tools of a table: it gives each schema and each call the arguments of all others, as
+ * nulls, which {@code Dataset.to_json} then writes out.
+ */
+final class MergedArguments {
+    /** The keywords of a schema whose value may be null. */
+    private static final Set<String> VALUES = Set.of("default", "const");
+
+    private MergedArguments() {}
+
+    /**
+     * Removes, in place, the nulls in the parameters' schemas, and the null arguments that their tool does not take.
+     */
+    static void separate(ObjectNode chat) {
+        for (JsonNode tool : chat.path(Chats.TOOLS)) {
+            JsonNode function = Chats.function(tool);
+            JsonNode parameters = function.path("parameters");
+            if (parameters.path("properties") instanceof ObjectNode properties) {
+                removeNulls(properties);
+                for (ObjectNode call : OpenAiToolCalls.functions(chat)) {
+                    if (call.path(OpenAiToolCalls.NAME).equals(function.path(OpenAiToolCalls.NAME))
+                            && call.path(OpenAiToolCalls.ARGUMENTS) instanceof ObjectNode arguments) {
+                        arguments
+                                .properties()
+                                .removeIf(argument ->
+                                        argument.getValue().isNull() && !takesNull(parameters, argument.getKey()));
+                    }
+                }
+            }
+        }
+    }
+
+    private static void removeNulls(JsonNode schema) {
+        if (schema instanceof ObjectNode keys) {
+            keys.properties().removeIf(key -> key.getValue().isNull() && !VALUES.contains(key.getKey()));
+        }
+        schema.forEach(MergedArguments::removeNulls);
+    }
+
+    /** A schema can allow null in many ways, each of which spells the word. */
+    private static boolean takesNull(JsonNode parameters, String name) {
+        return parameters.path("properties").path(name).toString().contains("null")
+                || Json.elements(parameters.path("required"))
+                        .anyMatch(required -> required.asText().equals(name));
+    }
+}
