@@ -252,25 +252,16 @@ public final class Prompts {
 
     private List<Passage> trained(Problem problem, ObjectNode chat, IntPredicate messages) {
         PromptImages images = images(problem);
-        Function<ObjectNode, String> asTrained =
-                messages.test(chat.path(Chats.MESSAGES).size() - 1)
-                        ? lastTurn(problem, chat).map(LastTurn::template).orElse(this::render)
-                        : this::render;
+        Function<ObjectNode, String> asTrained = messages.test(
+                        chat.path(Chats.MESSAGES).size() - 1)
+                ? LastTurn.of(this, problem, chat).map(LastTurn::template).orElse(this::render)
+                : this::render;
         List<Passage> passages = new Turns(tokenizer, asTrained.andThen(images::expanded), chat).passages(messages);
         if (passages.isEmpty()) {
             throw RunException.input(
                     "Cannot train on the conversation: it has no assistant turn with a weight above 0");
         }
         return images.in(passages);
-    }
-
-    /** Returns the turn that ends a conversation; empty if the conversation is trained as the template renders it. */
-    Optional<LastTurn> lastTurn(Problem problem, ObjectNode chat) {
-        boolean isAsRendered = problem.extra().containsKey(ReservedExtra.AS_RENDERED)
-                || problem.extra().containsKey(ReservedExtra.TOKENS);
-        return generates() && !isAsRendered && LastReply.isIn(chat.path(Chats.MESSAGES))
-                ? Optional.of(new LastTurn(this::render, chat, ReasoningTags.of(template(chat))))
-                : Optional.empty();
     }
 
     /**
@@ -352,7 +343,7 @@ public final class Prompts {
         return template(chat).text(rewritesTools ? dialect(chat).rewrite().apply(chat) : chat, date);
     }
 
-    private ChatTemplate template(ObjectNode chat) {
+    ChatTemplate template(ObjectNode chat) {
         return PromptImages.areIn(chat) ? template().forImages() : template();
     }
 

@@ -42,7 +42,9 @@ record StoredChats(Prompts prompts, Problem problem) {
     private String asTrained(ObjectNode chat) {
         return chat.path(GENERATION).asBoolean()
                 ? prompts.render(chat)
-                : prompts.lastTurn(problem, chat).map(LastTurn::conversation).orElseGet(() -> prompts.render(chat));
+                : LastTurn.of(prompts, problem, chat)
+                        .map(LastTurn::conversation)
+                        .orElseGet(() -> prompts.render(chat));
     }
 
     List<ObjectNode> chats() {
