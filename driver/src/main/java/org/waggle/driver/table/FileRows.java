@@ -21,6 +21,7 @@ import org.waggle.driver.dataset.source.FileSchemaInference;
 import org.waggle.driver.dataset.source.MediaReferences;
 import org.waggle.driver.dataset.source.OrcRows;
 import org.waggle.driver.dataset.source.ParquetRows;
+import org.waggle.driver.dataset.source.ReadingModel;
 import org.waggle.driver.dataset.source.Source;
 import org.waggle.driver.dataset.source.TableSchemaInference;
 import org.waggle.driver.dataset.source.UnreadFiles;
@@ -76,8 +77,8 @@ public final class FileRows {
      * @param input the prompt column; empty to infer it
      */
     public Dataset<Row> json(String input) {
-        RowTask task =
-                task(input.isEmpty() ? origins.columns(path, format, () -> false) : Map.of(RowTask.PROMPT, input));
+        RowTask task = task(
+                input.isEmpty() ? origins.columns(path, format, ReadingModel.OF_TEXT) : Map.of(RowTask.PROMPT, input));
         Source source = Source.open(spark, task, files, Source.Selection.ALL);
         SerializableStorage hadoop = new SerializableStorage(HadoopSettings.of(spark));
         return source.rows()

@@ -17,6 +17,7 @@ import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.format.Fingerprint;
 import org.waggle.driver.dataset.format.RowMessages;
 import org.waggle.driver.dataset.source.FileSchemaInference;
+import org.waggle.driver.dataset.source.ReadingModel;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.dataset.validation.RowStatus;
 import org.waggle.driver.dataset.validation.ValidatedRows;
@@ -96,7 +97,7 @@ record EvaluationQuestions(Snapshot snapshot) {
         RowTask settings = org.waggle.executor.prompt.task.Dataset.whole(
                 path,
                 format,
-                questionOnly(snapshot.origins().columns(path, format, () -> false)),
+                questionOnly(snapshot.origins().columns(path, format, ReadingModel.OF_TEXT)),
                 snapshot.settings().tooLong(),
                 snapshot.settings().invalid());
         Snapshot questions = new Snapshot(snapshot.spark(), settings, null, RequiredColumns.NONE);
