@@ -188,7 +188,8 @@ def test_images_that_the_model_does_not_see_are_reported(photos, folder, tmp_pat
     # Without their images, the rows have the same prompt.
     blind = {"allow_warnings": "repeated-prompts"}
 
-    assert "unread-columns" in names(folder.parent / "decoder", "text", {"models.policy.prompts": "plain"}, **blind)
+    with pytest.raises(waggle.Error, match=r"(?s)Cannot start the run.*would answer without column 'image'"):
+        names(folder.parent / "decoder", "text", {"models.policy.prompts": "plain"}, **blind)
     with pytest.raises(waggle.Error, match=r"(?s)Cannot start the run.*does not see column 'image'"):
         names(folder, "listed", listed, **blind)
     with pytest.raises(waggle.Error, match=r"(?s)Cannot start the run.*does not see column 'photo'"):

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.waggle.common.warning.Warning;
 import org.waggle.common.warning.WarningKind;
@@ -63,13 +64,13 @@ class UnreadDataIT {
         String task = rows(
                 "a.jsonl",
                 "{'Intro':'Ann has # pens.','Question':'How many on day #?','id':#,"
-                        + "'solution':'She has 3, by rule 99.','final_answer':'3','split':'<train|test>'}");
+                        + "'solution':'She has 3, by rule 99.','short_answer':'3','split':'<train|test>'}");
 
         assertThat(data.shown(task, GRPO, MATH))
                 .contains("ground truth: 99, as math reads it in: She has 3, by rule 99.");
         assertThat(warning(WarningKind.UNREAD_COLUMNS))
                 .isEqualTo(
-                        "columns that are not read: Intro (4 rows, such as \"Ann has 0 pens.\"), final_answer (4 rows, such as 3),"
+                        "columns that are not read: Intro (4 rows, such as \"Ann has 0 pens.\"), short_answer (4 rows, such as 3),"
                                 + " split (4 rows, such as \"train\" and \"test\"). To use one, or to confirm that none is needed,"
                                 + " set task.columns, now {answer: solution, prompt: Question}; a template joins columns, as in"
                                 + " prompt: \"{Intro} {Question}\"; to select rows, use SQL");
@@ -116,6 +117,18 @@ class UnreadDataIT {
         assertThat(data.refusals()).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        'solution':'By rule 99.','final_answer':'3'             | ground truth: 3
+        'tools':[{'name':'add','parameters':{}}],'answer':'3'   | tools (prompt_tools)
+        'option_a':'Few','option_b':'Some','option_c':'Many'    | C. Many
+        """)
+    void whatBelongsToAQuestionIsRead(String columns, String expected) throws IOException {
+        String task = rows("a.jsonl", "{'question':'How many are #?',%s}".formatted(columns));
+
+        assertThat(data.shown(task, GRPO)).contains(expected);
+    }
+
     @Test
     void theMetadataOfDocumentsIsNoClass() throws IOException {
         data.shown(
@@ -133,7 +146,9 @@ class UnreadDataIT {
         assertThat(data.shown(rows("a.jsonl", row.formatted("partition")), "sft", byDefault))
                 .contains("2 to train on, 2 held out");
         data.shown(rows("b.jsonl", row.formatted("usage")), "sft", byDefault);
-        assertThat(data.refusals()).singleElement().asString().contains("column usage", "rename it to split");
+        assertThat(data.refusals()).singleElement().asString().contains("column usage", "a column named split");
+        data.shown(rows("c.jsonl", "{'question':'Add #.','answer':'#','is_test':<true|false>}"), "sft", byDefault);
+        assertThat(data.refusals()).singleElement().asString().contains("column is_test");
     }
 
     @Test
@@ -147,7 +162,7 @@ class UnreadDataIT {
         data.shown(articles, "sft", "task.max-tokens=20");
         assertThat(data.refusals()).isEmpty();
         data.shown(data.file("b.jsonl", blank, blank, blank.replace("''", "'Ho'")), "sft");
-        assertThat(data.refusals()).singleElement().asString().contains("2 dropped for an empty completion");
+        assertThat(data.refusals()).singleElement().asString().contains("the completion is empty in 2 rows");
     }
 
     @Test

@@ -14,7 +14,7 @@ public enum WarningKind {
     UNREAD_COLUMNS(
             "Columns or nested fields that are not read hold text, lists, or values that tell rows apart, such as a weight. Give one a role in `task.columns`, join several with a template such as `prompt: \"{body} {question}\"`, or select rows with SQL. Setting `task.columns` confirms that the others are not needed. In a `waggle.trl` script, move the value into the prompt with `dataset.map`, or remove the column."),
     UNREAD_IMAGES(
-            "The model reads images, and the data have a column of them that has no role, so the model answers without seeing them. Add `prompt_images: COLUMN` to `task.columns`. Web addresses are not downloaded, so store the files or their paths."),
+            "The data have a column of images that has no role, so the model answers without seeing them. For a model that reads images, add `prompt_images: COLUMN` to `task.columns`; for another, set `task.columns` to confirm that they are not needed. Web addresses are not downloaded, so store the files or their paths."),
     AMBIGUOUS_COLUMN(
             "A column without a role seems to hold the classes or replies of the texts that SFT would learn to write, or the marks of test rows that would be trained on. Name the columns to read in `task.columns`, or rename a column of marks to `split`."),
     UNREAD_MESSAGE_KEYS(
@@ -28,7 +28,7 @@ public enum WarningKind {
     PROMPTS_ALSO_HELD_OUT(
             "Most training rows are dropped because the held-out set has their prompt. If the rows differ in what the reward reads, keep them with `task.preprocessing: trl`."),
     MOST_ROWS_DROPPED(
-            "Most rows exceed the model's context or have an empty completion, so the model would learn from the few others. Use a model with a longer context, cut the rows with `task.truncate`, or check the completion's column."),
+            "Most rows exceed the model's context, or a reward cannot use them, so the model would learn from the few others. The data's summary gives the reasons. Use a model with a longer context, cut the rows with `task.truncate`, or correct them."),
     MANY_UNUSABLE_ROWS(
             "Rows that are invalid, too long, or without a token to train on are dropped, and there is more than one for 20 training rows. The data's summary gives the reasons. Correct the rows, or raise `task.max-tokens` if you have set it."),
     MANY_EMPTY_COMPLETIONS(
@@ -281,6 +281,7 @@ public enum WarningKind {
             UNREAD_IMAGES,
             AMBIGUOUS_COLUMN,
             MOST_ROWS_DROPPED,
+            MANY_EMPTY_COMPLETIONS,
             REFERENCE_PROMPTS_DIFFER,
             MISSING_CAPTIONS,
             UNAPPLIED_ATTENTION_MASK,

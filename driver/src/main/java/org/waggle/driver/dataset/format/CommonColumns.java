@@ -11,6 +11,8 @@ import org.waggle.executor.prompt.task.RowTask;
 final class CommonColumns {
     private static final Pattern MESSAGES_AS_TEXT = Pattern.compile("\\s*\\[\\s*\\{\\s*[\"'](role|content|from)[\"']");
 
+    private static final Pattern OBJECTS_AS_TEXT = Pattern.compile("\\s*\\[\\s*\\{");
+
     /** The start of a path into the request that NeMo Gym stores in each row. */
     static final String REQUEST = "responses_create_params.";
 
@@ -25,9 +27,10 @@ final class CommonColumns {
             "answer",
             "ground_truth",
             "target",
+            "expected_answer",
+            "final_answer",
             "solution",
-            SQUAD_ANSWERS,
-            "expected_answer");
+            SQUAD_ANSWERS);
 
     private CommonColumns() {}
 
@@ -46,9 +49,15 @@ final class CommonColumns {
         assignPrompt(roles);
         if (roles.has(RowTask.MESSAGES)) {
             roles.assign(RowTask.TOOLS, "tools", "functions", REQUEST + "tools");
-        } else if (roles.isIn(RowTask.ANSWER, "expected_answer")) {
+            return;
+        }
+        if (roles.isIn(RowTask.ANSWER, "expected_answer")) {
             roles.assign(RowTask.COMPLETION, "generated_solution");
         }
+        roles.free("tools")
+                .filter(column ->
+                        roles.has(RowTask.PROMPT) && listsObjects(roles.schema().sample(column)))
+                .ifPresent(column -> roles.columns().put(RowTask.PROMPT_TOOLS, column));
     }
 
     private static void assignPrompt(Roles roles) {
@@ -83,6 +92,12 @@ final class CommonColumns {
         }
         return roles.free("query")
                 .filter(any -> roles.hasReply() && roles.schema().hasPassages());
+    }
+
+    /** Beside a text, a column of tools may also list the names of some. */
+    private static boolean listsObjects(JsonNode sample) {
+        return sample.path(0).isObject()
+                || OBJECTS_AS_TEXT.matcher(sample.asText()).lookingAt();
     }
 
     private static boolean isConversation(JsonNode sample) {

@@ -48,8 +48,7 @@ record MultipleChoice() implements DatasetFormat {
                         "choices", "options", "endings", "answer_choices", "mc1_targets.choices", "question.choices")
                 .filter(column -> roles.schema().hasValues(column))
                 .map(column -> Map.of(RowTask.CHOICES, column))
-                .orElseGet(() -> answer.map(column -> choiceColumns(roles.schema(), column))
-                        .orElse(Map.of()));
+                .orElseGet(() -> choiceColumns(roles.schema(), answer));
         if (choices.isEmpty() || roles.has(RowTask.MESSAGES)) {
             return;
         }
@@ -89,19 +88,22 @@ record MultipleChoice() implements DatasetFormat {
                 : Stream.empty();
     }
 
-    private static Map<String, String> choiceColumns(Schema schema, String answer) {
+    private static Map<String, String> choiceColumns(Schema schema, Optional<String> answer) {
         SortedMap<String, String> distractors = labelled(schema, DISTRACTOR);
-        if (!distractors.isEmpty()) {
-            distractors.put(RowTask.CHOICE + "correct", answer);
+        if (!distractors.isEmpty() && answer.isPresent()) {
+            distractors.put(RowTask.CHOICE + "correct", answer.get());
             return distractors;
         }
         SortedMap<String, String> choices = labelled(schema, CHOICE_COLUMN);
         // Columns a, b and c beside a numeric answer are more likely the operands of a calculation.
-        boolean areOperands = choices.values().stream()
-                        .anyMatch(name -> name.strip().length() == 1)
-                && (choices.size() < 3
-                        || (schema.isScalar(answer) && choices.values().stream().allMatch(schema::isScalar)));
-        return choices.size() < 2 || areOperands ? Map.of() : choices;
+        boolean areOperands =
+                choices.values().stream().anyMatch(name -> name.strip().length() == 1)
+                        && (choices.size() < 3
+                                || (answer.stream().allMatch(schema::isScalar)
+                                        && choices.values().stream().allMatch(schema::isScalar)));
+        // Two answers without a right one are more likely a pair to be judged.
+        int fewest = answer.isPresent() ? 2 : 3;
+        return choices.size() < fewest || areOperands ? Map.of() : choices;
     }
 
     private static SortedMap<String, String> labelled(Schema schema, Pattern pattern) {

@@ -20,7 +20,7 @@ record Xlam() implements DatasetFormat {
     @Override
     public void assign(Roles roles) {
         if (roles.isIn(RowTask.PROMPT, "query")
-                && roles.free("tools").isPresent()
+                && (roles.has(RowTask.PROMPT_TOOLS) || roles.free("tools").isPresent())
                 && roles.free("answers").isPresent()) {
             roles.assign(RowTask.ANSWER, "answers");
             roles.assign(RowTask.PROMPT_TOOLS, "tools");

@@ -9,6 +9,7 @@ import org.waggle.common.warning.Warning;
 import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.dataset.schema.Quote;
 import org.waggle.driver.dataset.validation.RowStatus;
+import org.waggle.executor.prompt.task.BadRowAction;
 import org.waggle.executor.prompt.task.Preprocessing;
 import org.waggle.executor.prompt.task.RowTask;
 
@@ -25,10 +26,7 @@ public record DropWarnings(RowTask settings, Map<RowStatus, Long> counts) {
         // Without any training row, the run fails with these counts.
         if (count(RowStatus.TRAIN) > 0 && droppedUnasked() > count(RowStatus.TRAIN)) {
             warnings.add(WarningKind.MOST_ROWS_DROPPED.of("most rows cannot be used: %s, beside %s to train on (%s)"
-                    .formatted(
-                            listed(List.of(RowStatus.TOO_LONG, RowStatus.EMPTY_COMPLETION)),
-                            Quote.rows(count(RowStatus.TRAIN)),
-                            remedy())));
+                    .formatted(listed(UNUSABLE), Quote.rows(count(RowStatus.TRAIN)), remedy())));
         } else if (count(RowStatus.TRAIN) > 0
                 && UNUSABLE.stream().mapToLong(this::count).sum() * ROWS_PER_DROP > count(RowStatus.TRAIN)) {
             warnings.add(WarningKind.MANY_UNUSABLE_ROWS.of("many rows cannot be used: %s, beside %s to train on (%s)"
@@ -36,7 +34,7 @@ public record DropWarnings(RowTask settings, Map<RowStatus, Long> counts) {
         }
         if (count(RowStatus.EMPTY_COMPLETION) * ROWS_PER_DROP > count(RowStatus.TRAIN)) {
             warnings.add(WarningKind.MANY_EMPTY_COMPLETIONS.of(
-                    "the completion is empty in %s, which are dropped (check its column in task.columns)"
+                    "the completion is empty in %s, which are dropped (check its column in task.columns; to teach that there is no answer, write a word such as none)"
                             .formatted(Quote.rows(count(RowStatus.EMPTY_COMPLETION)))));
         }
         if (count(RowStatus.IN_HELD_OUT) > count(RowStatus.TRAIN)) {
@@ -51,7 +49,8 @@ public record DropWarnings(RowTask settings, Map<RowStatus, Long> counts) {
     /** Counts the rows that are dropped without a setting that says so. */
     private long droppedUnasked() {
         return settings.preprocessing() instanceof Preprocessing.Standard
-                ? count(RowStatus.EMPTY_COMPLETION) + (settings.maxTokens() == 0 ? count(RowStatus.TOO_LONG) : 0)
+                ? (settings.invalid() == BadRowAction.DROP ? 0 : count(RowStatus.INVALID))
+                        + (settings.maxTokens() == 0 ? count(RowStatus.TOO_LONG) : 0)
                 : 0;
     }
 

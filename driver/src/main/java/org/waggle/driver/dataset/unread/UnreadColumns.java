@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.waggle.common.data.Split;
@@ -23,6 +24,9 @@ import org.waggle.executor.prompt.task.RowTask;
  * @param isReadElsewhere tests a column's name for whether a reward, an environment or a series reads it
  */
 public record UnreadColumns(RowTask settings, boolean imitates, Predicate<String> isReadElsewhere) {
+    private static final Pattern SPLIT_FLAG = Pattern.compile(
+            "(?i)(is|in)[_ ]?(train(ing)?|test|val(idation)?|eval|dev)([_ ]?set)?|(is[_ ]?)?h[eo]ld[_ ]?out");
+
     /**
      * Returns the list of those columns, and a refusal if one of them may be what the run is about.
      *
@@ -42,9 +46,11 @@ public record UnreadColumns(RowTask settings, boolean imitates, Predicate<String
     }
 
     private Optional<Warning> ambiguity(String column, ColumnContent content, boolean sharePrompts) {
-        if (content.splits() == content.rows() && settings.heldOut() instanceof HeldOut.Marked) {
+        boolean marksSplits = content.splits() == content.rows()
+                || SPLIT_FLAG.matcher(leaf(column)).matches();
+        if (marksSplits && settings.heldOut() instanceof HeldOut.Marked) {
             return Optional.of(WarningKind.AMBIGUOUS_COLUMN.of(
-                    "column %s has the names of splits, such as %s, but all its rows would be trained on (to hold them out, rename it to split; to train on all, use %s)"
+                    "column %s seems to mark splits, with values such as %s, but all its rows would be trained on (to hold some out, mark them as test in a column named split; to train on all, use %s)"
                             .formatted(
                                     Quote.of(column),
                                     content.sample(),

@@ -39,13 +39,16 @@ record UnreadImages(RowTask settings, boolean readsImages) {
                 .toList();
     }
 
-    /** For a vision-language model, returns a warning, even if the recipe lists the columns. */
+    /**
+     * Returns a refusal. For a model of text, a recipe that lists the columns has confirmed that it needs no images.
+     */
     List<Warning> warnings(Schema schema) {
+        String problem = readsImages
+                ? "the model reads images, but does not see column '%1$s' (add %2$s: %1$s to task.columns, or remove the column; web addresses are not downloaded)"
+                : "the model reads no images, so it would answer without column '%1$s' (use a vision-language model; if the text suffices, set task.columns, or remove the column)";
         return column(schema)
-                .filter(column -> readsImages)
-                .map(column -> WarningKind.UNREAD_IMAGES.of(
-                        "the model reads images, but does not see column '%1$s' (add %2$s: %1$s to task.columns, or remove the column; web addresses are not downloaded)"
-                                .formatted(column, RowTask.IMAGES)))
+                .filter(column -> readsImages || (settings.hasDetectedColumns() && schema.hasValues(column)))
+                .map(column -> WarningKind.UNREAD_IMAGES.of(problem.formatted(column, RowTask.IMAGES)))
                 .stream()
                 .toList();
     }
