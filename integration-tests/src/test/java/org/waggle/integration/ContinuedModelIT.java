@@ -83,6 +83,16 @@ class ContinuedModelIT {
     }
 
     @Test
+    void aStopStringThatWouldCutOffTheNewRepliesIsDropped() throws IOException {
+        String longer = file("longer.jsonl", "{\"ticket\": \"A table.\", \"party\": \"The END is near.\"}");
+        String third = folder.resolve("third").toString();
+
+        succeeded("train", "--method=sft", "--steps=1", "--model=" + first, "--data=" + longer, "--run=" + third);
+
+        assertThat(format(third).limits().orElseThrow().stop()).isEqualTo(STOP.subList(1, 2));
+    }
+
+    @Test
     void aRecipeInheritsFromACheckpointAnExportAndAnAdapter() {
         String checkpoint = new RunFiles(Path.of(first)).checkpoint(1).toString();
         String merged = folder.resolve("merged").toString();

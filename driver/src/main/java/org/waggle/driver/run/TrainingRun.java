@@ -251,7 +251,8 @@ public final class TrainingRun {
             new InitialFormat(part.recipe(), storage).warnings().forEach(console::warn);
             enforceAtStart(finished == 0 ? recipe.warnings() : recipe.warnings().onceBegun());
             if (finished == 0) {
-                new InitialFormat(recipe, storage).store(folder);
+                new InitialFormat(recipe, storage)
+                        .store(folder, session.context().recipe());
             }
             new VersionHistory(storage, folder, console).begin(finished, recipe.totalSteps());
             new CodeHistory(storage, folder, console).begin(finished, recipe);

@@ -14,6 +14,7 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.resolve.TrainedFormat;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.storage.TextFiles;
 import org.waggle.common.warning.Log;
@@ -28,6 +29,7 @@ import org.waggle.driver.run.evaluation.Evaluation;
 import org.waggle.driver.run.evaluation.Measurements;
 import org.waggle.driver.run.evaluation.ModelLoss;
 import org.waggle.driver.run.resolve.LazySpark;
+import org.waggle.driver.run.resolve.ThinkingChoice;
 import org.waggle.driver.train.context.StopSignal;
 import org.waggle.driver.train.stage.heldout.Measurement;
 import org.waggle.executor.model.Model;
@@ -278,12 +280,13 @@ public final class EvaluateCommand implements Runnable {
 
     private Recipe recipe(String source, RunFolders folders, LazySpark lazy) {
         List<String> overrides = overrides();
-        return recipe == null
-                ? RecipeOptions.complete(source + "/recipe.yaml", folders.recipe(source), overrides)
-                : RecipeOptions.read(
-                        new RecipeText(recipe.toString(), TextFiles.read(recipe)),
-                        overrides,
-                        spark.resolutionContext(lazy)
-                                .evaluating(choice.read(spark.storage(), source).format()));
+        if (recipe == null) {
+            return RecipeOptions.complete(source + "/recipe.yaml", folders.recipe(source), overrides);
+        }
+        TrainedFormat trained = choice.read(spark.storage(), source).format();
+        RecipeText text = new RecipeText(recipe.toString(), TextFiles.read(recipe));
+        Recipe read = RecipeOptions.read(
+                text, overrides, spark.resolutionContext(lazy).evaluating(trained));
+        return ThinkingChoice.keptIn(read, trained.prompts());
     }
 }

@@ -93,7 +93,11 @@ public record TrainedRoles(Schema schema, Map<String, String> trained) {
         boolean isFree = !kept.containsKey(role)
                 && !PROMPTS.contains(role)
                 && !role.equals(RowTask.TEXT)
-                && kept.values().stream().noneMatch(known -> reads(known, column));
+                && kept.entrySet().stream()
+                        // What SFT has imitated is still the ground truth of a later reward.
+                        .filter(known ->
+                                !role.equals(RowTask.ANSWER) || !known.getKey().equals(RowTask.COMPLETION))
+                        .noneMatch(known -> reads(known.getValue(), column));
         boolean extendsTemplate = RowTask.extendsText(role) && ColumnTemplate.is(kept.getOrDefault(RowTask.PROMPT, ""));
         return isFree && !extendsTemplate && (!hasAll() || column.strip().equalsIgnoreCase(role));
     }

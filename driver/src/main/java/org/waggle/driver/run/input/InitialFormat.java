@@ -4,8 +4,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.data.Seed;
+import org.waggle.common.data.Split;
 import org.waggle.common.recipe.ModelRecipe;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.PromptRecipe;
@@ -14,6 +17,8 @@ import org.waggle.common.recipe.resolve.StoredPrompts;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
 import org.waggle.common.warning.WarningKind;
+import org.waggle.driver.dataset.snapshot.SnapshotTask;
+import org.waggle.driver.dataset.validation.TrainedCompletions;
 import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.model.ModelFolder;
 import org.waggle.executor.model.ModelSource;
@@ -24,13 +29,39 @@ import org.waggle.executor.rollout.inference.SavedLimits;
 
 /** Relates a run to the formats in which its models were trained before. */
 public record InitialFormat(Recipe recipe, Storage storage) {
-    /** Stores the limits of the model that the run starts from, which its own model inherits. */
-    public void store(RunFolder run) {
+    /** The number of each phase's first rows that are searched for a stop string. */
+    private static final int SEARCHED = 256;
+
+    /**
+     * Stores the limits of the model that the run starts from, which its own model inherits.
+     *
+     * @param opened the recipe with its datasets
+     */
+    public void store(RunFolder run, Recipe opened) {
         if (recipe.trained() instanceof ModelRecipe.Pretrained start) {
             ModelFolder folder = ModelSource.resolve(storage, start.path()).folder();
             new SavedLimits(storage, folder.folder())
-                    .passTo(run, () -> folder.spec().modality().select(TextShape::maxPositions, media -> 0));
+                    .passTo(
+                            run,
+                            () -> folder.spec().modality().select(TextShape::maxPositions, media -> 0),
+                            stop -> replies(opened).anyMatch(reply -> continuesAfter(reply, stop)));
         }
+    }
+
+    private static Stream<String> replies(Recipe opened) {
+        return opened.phases().stream()
+                .filter(phase -> phase.sampling().isEmpty())
+                .flatMap(phase -> opened.of(phase).task() instanceof SnapshotTask rows
+                        ? LongStream.range(0, Math.min(SEARCHED, rows.size(Split.TRAIN)))
+                                .mapToObj(index -> rows.problem(new Seed(0), Split.TRAIN, index))
+                                .flatMap(problem -> TrainedCompletions.of(rows.settings(), problem).stream())
+                        : Stream.empty())
+                .map(TrainedCompletions.Side::text);
+    }
+
+    private static boolean continuesAfter(String reply, String stop) {
+        int at = reply.indexOf(stop);
+        return at >= 0 && !reply.substring(at + stop.length()).isBlank();
     }
 
     /** Warns of each teacher or reference model that was trained with prompt settings which the policy lacks. */

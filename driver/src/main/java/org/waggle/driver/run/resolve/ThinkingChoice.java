@@ -34,7 +34,7 @@ import org.waggle.executor.prompt.task.RowTask;
  * Turns on the {@link ThinkingSwitch} of a model that is trained on reasoning, unless the recipe sets it. The model
  * would otherwise learn to reason, and then be prompted not to.
  */
-record ThinkingChoice(RunResolutionContext context) {
+public record ThinkingChoice(RunResolutionContext context) {
     private static final int ROWS = 100;
 
     /** The switch is turned on if more than one in this many rows has reasoning. Others get a warning. */
@@ -138,6 +138,18 @@ record ThinkingChoice(RunResolutionContext context) {
                     }
                 }
             }
+        }
+        return kept;
+    }
+
+    /** Returns a recipe that evaluates a model with the switch of its training, unless the recipe sets that. */
+    public static Recipe keptIn(Recipe recipe, PromptRecipe trained) {
+        Recipe kept = recipe;
+        String name = recipe.phases().get(recipe.phases().size() - 1).model();
+        for (String variable : ThinkingSwitch.NAMES) {
+            String value =
+                    trained instanceof PromptRecipe.Chat chat ? chat.variables().get(variable) : null;
+            kept = value == null ? kept : with(kept, name, variable, value);
         }
         return kept;
     }

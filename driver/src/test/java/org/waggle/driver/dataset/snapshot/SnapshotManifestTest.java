@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import org.apache.hadoop.conf.Configuration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.waggle.common.data.Records;
 import org.waggle.common.data.Split;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.snapshot.SnapshotManifest.Dropped;
@@ -82,7 +83,7 @@ class SnapshotManifestTest {
                  "sources": [{"path": "file:/data.jsonl", "bytes": 120, "modified": 1700000000000}]}
                 """);
 
-        assertThat(SnapshotManifest.read(STORAGE, place())).contains(manifest());
+        assertThat(SnapshotManifest.read(STORAGE, place())).contains(Records.with(manifest(), "version", 1));
     }
 
     @Test

@@ -50,6 +50,12 @@ class TrainedColumnsTest {
     }
 
     @Test
+    void anImitatedAnswerIsStillTheGroundTruth() {
+        assertThat(roles(Map.of("prompt", "Q: {question}", "completion", "answer"), "{'question': 'a', 'answer': 'b'}"))
+                .isEqualTo(Map.of("prompt", "Q: {question}", "completion", "answer", "answer", "answer"));
+    }
+
+    @Test
     void otherDataIsDetectedAsForAnyModel() {
         assertDetected(EXTRACTION, "{'prompt': 'a', 'completion': 'b'}");
         assertDetected(EXTRACTION, "{'question': 'a', 'text': 'b', 'answer': 'c'}");

@@ -24,10 +24,12 @@ import org.waggle.executor.text.tokenizer.Tokenizer;
  */
 final class GenerationDefaults {
     private static final String ENDS = "eos_token_id";
+    private static final String LENGTH = "max_new_tokens";
 
     private GenerationDefaults() {}
 
-    static ObjectNode of(ModelSpec model, Optional<CompletionLimits> limits) {
+    /** A model that {@code isTrained} on short replies has no limits, and gets the length that inference allows it. */
+    static ObjectNode of(ModelSpec model, Optional<CompletionLimits> limits, boolean isTrained) {
         ObjectNode values = JsonNodeFactory.instance.objectNode();
         List<String> stop = limits.map(CompletionLimits::stop).orElse(List.of());
         if (!stop.isEmpty()) {
@@ -37,8 +39,13 @@ final class GenerationDefaults {
         }
         // An episode's limit includes the observations, and its stop strings may be part of a tool call.
         Optional<CompletionLimits> ofTurn = limits.filter(any -> !any.ofEpisodes());
-        ofTurn.ifPresent(turn -> values.put("max_new_tokens", turn.maxTokens()));
-        JsonNode declared = GenerationSettings.of(model.files()).asFile().path(ENDS);
+        ofTurn.ifPresent(turn -> values.put(LENGTH, turn.maxTokens()));
+        JsonNode config = GenerationSettings.of(model.files()).asFile();
+        if (limits.isEmpty() && isTrained && !model.isClassifier() && !config.has(LENGTH)) {
+            values.put(
+                    LENGTH, Math.min(CompletionLimits.USUAL_TOKENS, model.text().maxPositions() / 2));
+        }
+        JsonNode declared = config.path(ENDS);
         List<Integer> own = (declared.isInt() ? Stream.of(declared) : Json.elements(declared))
                 .map(JsonNode::intValue)
                 .distinct()

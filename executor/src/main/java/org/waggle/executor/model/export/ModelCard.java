@@ -43,8 +43,8 @@ record ModelCard(ServingFiles export) {
 
     private static final String STOP = """
 
-            In transformers, pass `stop_strings=model.generation_config.stop` and `tokenizer=tokenizer` to `generate`, and cut
-            the answer before the stop string.
+            In transformers, load `config = GenerationConfig.from_pretrained(folder)`. Pass `generation_config=config`,
+            `stop_strings=config.stop` and `tokenizer=tokenizer` to `generate`, and cut the answer before the stop string.
             """;
 
     String text() {
@@ -113,8 +113,7 @@ record ModelCard(ServingFiles export) {
         request.put("temperature", 0);
         export.limits().ifPresent(limits -> request.put("max_tokens", limits.maxTokens()));
         export.stop().forEach(stop -> request.withArray("stop").add(stop));
-        export.chat()
-                .variables()
+        export.variables()
                 .forEach((name, json) -> request.withObject("/chat_template_kwargs")
                         .set(name, UntrustedJson.tree(json, "variable " + name)));
         return request;

@@ -21,6 +21,7 @@ import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.prompt.Preamble;
 import org.waggle.executor.prompt.ServedPrompts;
 import org.waggle.executor.prompt.ServedPrompts.Use;
+import org.waggle.executor.prompt.ThinkingSwitch;
 import org.waggle.executor.prompt.task.RowTask;
 
 /**
@@ -71,7 +72,8 @@ public record ServingFiles(
     }
 
     private Map<String, String> edited() {
-        return new ExportEdits(preamble(), GenerationDefaults.of(model, limits)).changedFiles(model.files());
+        return new ExportEdits(preamble(), GenerationDefaults.of(model, limits, !columns.isEmpty()))
+                .changedFiles(model.files());
     }
 
     private Preamble preamble() {
@@ -107,6 +109,16 @@ public record ServingFiles(
         return model.prompts() instanceof PromptRecipe.Chat chat ? chat : new PromptRecipe.Chat("", Map.of());
     }
 
+    /** Returns the template variables of training as JSON, with the switch of a template that turns reasoning off. */
+    Map<String, String> variables() {
+        Map<String, String> variables = new TreeMap<>(chat().variables());
+        if (model.prompts() instanceof PromptRecipe.Chat) {
+            ThinkingSwitch.of(TokenizerCache.prompts(model))
+                    .ifPresent(off -> variables.putIfAbsent(off.name(), "false"));
+        }
+        return variables;
+    }
+
     List<String> remarks() {
         List<String> remarks = new ArrayList<>(takesMessages() && !model.isClassifier() ? differences() : List.of());
         if (new UserMessage(columns).isBuilt()) {
@@ -116,7 +128,7 @@ public record ServingFiles(
         if (!stop().isEmpty()) {
             remarks.add("servers do not read stop strings from a model's files (send them as README.md shows)");
         }
-        if (chat().variables().containsKey(THINKING)) {
+        if (variables().containsKey(THINKING)) {
             remarks.add("llama.cpp sets %s itself (send it in chat_template_kwargs, as README.md shows)"
                     .formatted(THINKING));
         }

@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
@@ -34,14 +35,18 @@ public record SavedLimits(Storage storage, Path folder) {
 
     /**
      * Stores the limits of this folder's model with a run that starts from it, and may outlast it. They count only if
-     * the run samples nothing, so they leave room for supervised completions of the usual length.
+     * the run samples nothing, so they leave room for supervised completions of the usual length. Those of episodes are
+     * not passed on, since such a run has no environment.
      *
      * @param context gives the model's context length
+     * @param cutsReplies tests whether a stop string would cut off what the run teaches
      */
-    public void passTo(RunFolder run, IntSupplier context) {
-        read().ifPresent(limits -> {
+    public void passTo(RunFolder run, IntSupplier context, Predicate<String> cutsReplies) {
+        read().filter(limits -> !limits.ofEpisodes()).ifPresent(limits -> {
             int usual = Math.min(CompletionLimits.USUAL_TOKENS, context.getAsInt() / 2);
-            write(run.initialLimits(), limits.covering(new CompletionLimits(usual, List.of(), false)));
+            List<String> stop =
+                    limits.stop().stream().filter(cutsReplies.negate()).toList();
+            write(run.initialLimits(), new CompletionLimits(Math.max(usual, limits.maxTokens()), stop, false));
         });
     }
 
