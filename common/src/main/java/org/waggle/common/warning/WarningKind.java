@@ -1,7 +1,6 @@
 package org.waggle.common.warning;
 
 import java.util.Arrays;
-import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
@@ -263,81 +262,6 @@ public enum WarningKind {
     MODEL_BACKUP_FAILED(
             "A loaded model could not be backed up in `java.io.tmpdir`. Inference works, but do not save a pipeline over the path that it was loaded from. Free some space there.");
 
-    private static final Set<WarningKind> FAULTS = EnumSet.of(
-            TABLE_READ_AS_FILES,
-            TABLE_VERSION_GUESSED,
-            LATE_ROWS,
-            UNDATED_ROWS,
-            FUTURE_DATED_DATA,
-            REWRITTEN_PARTITIONS,
-            REWRITTEN_TABLE_FILES,
-            NO_UPDATE,
-            VLLM_UNAVAILABLE,
-            DAMAGED_CHECKPOINT,
-            LOST_STATE);
-
-    /** The run would not do what was asked, and only the user knows the correction. */
-    private static final Set<WarningKind> REFUSALS = EnumSet.of(
-            UNREAD_IMAGES,
-            AMBIGUOUS_COLUMN,
-            MOST_ROWS_DROPPED,
-            MANY_EMPTY_COMPLETIONS,
-            REFERENCE_PROMPTS_DIFFER,
-            MISSING_CAPTIONS,
-            UNAPPLIED_ATTENTION_MASK,
-            UNBALANCED_LABELS,
-            OTHER_CHAT_TEMPLATE,
-            TEMPLATE_OMITS_PART,
-            MISSING_STOP_TOKEN,
-            EMPTY_IMAGE_PROMPTS,
-            QUERY_WITHOUT_CHAT,
-            SCORING_CONTEXT_TOO_SHORT,
-            GUIDED_SAMPLING,
-            REWARD_SKIPPED,
-            UNKNOWN_ROLES,
-            UNREAD_CONFIGURATIONS,
-            PROMPTS_ALSO_HELD_OUT,
-            REPEATED_PROMPTS,
-            RENDERED_PROMPT_LACKS_PART,
-            TABLE_READ_AS_FILES,
-            TABLE_VERSION_GUESSED,
-            UNREAD_WEIGHTS,
-            INCOMPLETE_CACHED_MODEL,
-            CUSTOM_MODEL_CODE,
-            SPECIAL_TOKENS_NOT_SPLIT,
-            UNKNOWN_LORA_TARGETS,
-            UNPAIRED_EXPERT_TARGETS,
-            LEFT_PADDING_ATTENDED,
-            TEMPLATE_TOKENS_NOT_ADDED,
-            SAVING_WILL_FAIL,
-            OPENING_TOO_LONG,
-            CHANGED_CODE_IGNORED,
-            ROUTER_LOSS_NOT_APPLIED,
-            OPTIMIZER_RESET,
-            RANDOM_TRANSFORM);
-
-    /** Inference allows no warnings by name, so these are the refusals whose cause a user can always remove. */
-    private static final Set<WarningKind> REFUSALS_OF_INFERENCE =
-            EnumSet.of(UNREAD_WEIGHTS, TABLE_READ_AS_FILES, TABLE_VERSION_GUESSED);
-
-    private static final Set<WarningKind> OF_TRAINING = EnumSet.of(
-            CONSTANT_REWARD,
-            ALL_TRUNCATED,
-            EQUAL_REWARDS,
-            DROPPED_COMPLETIONS,
-            DROPPED_EVALUATION_COMPLETIONS,
-            SKIPPED_VALIDATION_ROWS,
-            GRADIENT_EXPLOSION,
-            ENTROPY_COLLAPSE,
-            OVERFITTING,
-            INACTIVE_COMPONENT,
-            FAILING_TOOL,
-            CONSTANT_TOOL,
-            TRL_MODULE_STATE,
-            REWARD_KEEPS_STATE,
-            TRACKER_FAILURE,
-            NO_UPDATE);
-
     private final String explanation;
 
     WarningKind(String explanation) {
@@ -367,22 +291,22 @@ public enum WarningKind {
 
     /** Returns whether the warning is printed after {@code warning:} instead of {@code hint:}. */
     public boolean isFault() {
-        return FAULTS.contains(this);
+        return KindSets.FAULTS.contains(this);
     }
 
     /** Returns whether it stops a new run before step 1, unless the recipe allows it. */
     public boolean isRefusal() {
-        return REFUSALS.contains(this);
+        return KindSets.REFUSALS.contains(this);
     }
 
     /** Returns whether it also stops inference, an evaluation and an export. */
     public boolean stopsInference() {
-        return REFUSALS_OF_INFERENCE.contains(this);
+        return KindSets.REFUSALS_OF_INFERENCE.contains(this);
     }
 
     /** Returns whether it tells how training goes, and not how the run is set up. */
     public boolean isOfTraining() {
-        return OF_TRAINING.contains(this);
+        return KindSets.OF_TRAINING.contains(this);
     }
 
     /** Returns the stable name, such as {@code unread-columns}. */

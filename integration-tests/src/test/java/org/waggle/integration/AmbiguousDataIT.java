@@ -1,0 +1,130 @@
+package org.waggle.integration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.waggle.integration.DataPreview.GRPO;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What a table may mean is read, or else stops the run. JSON is written with single quotes. */
+@ExtendWith(SharedSpark.class)
+@Tag("slow")
+class AmbiguousDataIT {
+    private static final String MATH = "rewards.r=math";
+
+    @TempDir
+    private Path folder;
+
+    private DataPreview data;
+
+    @BeforeEach
+    void writeModel() throws IOException {
+        data = new DataPreview(folder);
+    }
+
+    /** Writes four rows, in which # is the row's number and {@code <a|b>} alternates. */
+    private String rows(String name, String row) throws IOException {
+        return data.file(
+                name,
+                IntStream.range(0, 4)
+                        .mapToObj(i -> row.replace("#", String.valueOf(i))
+                                .replaceAll("<([^<>|]*)\\|([^<>|]*)>", i % 2 == 0 ? "$1" : "$2"))
+                        .toArray(String[]::new));
+    }
+
+    @Test
+    void theBodyOfAnAnsweredQuestionPrecedesIt() throws IOException {
+        String task = rows("a.jsonl", "{'Body':'Ann has 3 pens.','Question':'How many?','Answer':3}");
+
+        assertThat(data.shown(task, GRPO, MATH)).containsPattern("user:Ann has 3 pens\\.\\S*How many");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'category':'<billing|delivery>'",
+                "'label':<0|1>",
+                "'label':<true|false>",
+                "'ticket_type':'<bug|idea>'",
+                "'reply':'We sent parcel 9# today.'"
+            })
+    void sftStopsAtTextsWithClassesOrRepliesUntilItKnowsWhichToLearn(String column) throws IOException {
+        String task = rows("a.jsonl", "{'text':'Please help me with order 77#.',%s}".formatted(column));
+
+        data.shown(task, "sft");
+        assertThat(data.refusals())
+                .singleElement()
+                .asString()
+                .contains("task.columns.prompt=text --set task.columns.answer=", "task.columns.text=text");
+        data.shown(task, "sft", "task.columns.text=text");
+        assertThat(data.refusals()).isEmpty();
+    }
+
+    @Test
+    void sftStopsIfOnlyAnUnreadColumnTellsThePromptsApart() throws IOException {
+        data.shown(
+                rows("a.jsonl", "{'instruction':'Rate it.','review':'I gave it 9# tries.','output':'<good|bad>'}"),
+                "sft");
+        assertThat(data.refusals()).singleElement().asString().contains("{review} {instruction}");
+
+        data.shown(rows("b.jsonl", "{'instruction':'Write a poem.','output':'Poem #'}"), "sft");
+        assertThat(data.refusals()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        'solution':'By rule 99.','final_answer':'3'             | ground truth: 3
+        'tools':[{'name':'add','parameters':{}}],'answer':'3'   | tools (prompt_tools)
+        'option_a':'Few','option_b':'Some','option_c':'Many'    | C. Many
+        """)
+    void whatBelongsToAQuestionIsRead(String columns, String expected) throws IOException {
+        String task = rows("a.jsonl", "{'question':'How many are #?',%s}".formatted(columns));
+
+        assertThat(data.shown(task, GRPO)).contains(expected);
+    }
+
+    @Test
+    void theMetadataOfDocumentsIsNoClass() throws IOException {
+        data.shown(
+                rows("a.jsonl", "{'text':'A page.','content_mime_type':'<html|pdf>','meta':{'topic':'<art|law>'}}"),
+                "sft");
+
+        assertThat(data.refusals()).isEmpty();
+    }
+
+    @Test
+    void marksOfSplitsAreAppliedOrStopTheRun() throws IOException {
+        String row = "{'question':'What is # plus 2?','answer':'#','%s':'<train|test>'}";
+        String byDefault = "task.held-out=marked";
+
+        assertThat(data.shown(rows("a.jsonl", row.formatted("partition")), "sft", byDefault))
+                .contains("2 to train on, 2 held out");
+        data.shown(rows("b.jsonl", row.formatted("usage")), "sft", byDefault);
+        assertThat(data.refusals()).singleElement().asString().contains("column usage", "a column named split");
+        data.shown(rows("c.jsonl", "{'question':'Add #.','answer':'#','is_test':<true|false>}"), "sft", byDefault);
+        assertThat(data.refusals()).singleElement().asString().contains("column is_test");
+    }
+
+    @Test
+    void aRunStopsIfMostRowsAreDroppedWithoutASettingThatSaysSo() throws IOException {
+        String article = "{'text':'%s'}".formatted("x y z ".repeat(50_000));
+        String articles = data.file("a.jsonl", "{'text':'Short.'}", article, article);
+        String blank = "{'prompt':'Hi','response':''}";
+
+        data.shown(articles, "sft");
+        assertThat(data.refusals()).singleElement().asString().contains("most rows", "a longer context");
+        data.shown(articles, "sft", "task.max-tokens=20");
+        assertThat(data.refusals()).isEmpty();
+        data.shown(data.file("b.jsonl", blank, blank, blank.replace("''", "'Ho'")), "sft");
+        assertThat(data.refusals()).singleElement().asString().contains("the completion is empty in 2 rows");
+    }
+}
