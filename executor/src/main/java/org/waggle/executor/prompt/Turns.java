@@ -3,7 +3,6 @@ package org.waggle.executor.prompt;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.primitives.Ints;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -55,7 +54,12 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
                     passages.add(new Passage(Continuation.encode(tokenizer, whole, done, turn.begin()), false));
                     int[] own = Continuation.encode(tokenizer, whole, turn.begin(), turn.end());
                     String stop = new ClosingRole(tokenizer, template, chat).after(own, whole.substring(turn.end()));
-                    addAssistantTurn(passages, stop.isEmpty() ? own : Ints.concat(own, tokenizer.encode(stop)));
+                    addAssistantTurn(
+                            passages,
+                            stop.isEmpty()
+                                    ? own
+                                    : IntStream.concat(IntStream.of(own), IntStream.of(tokenizer.encode(stop)))
+                                            .toArray());
                     done = turn.end() + stop.length();
                 }
             }
