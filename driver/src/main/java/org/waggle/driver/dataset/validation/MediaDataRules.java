@@ -67,9 +67,7 @@ record MediaDataRules(RowTask settings, RequiredColumns required, ModelSpec mode
 
     @Override
     public List<Warning> fileHints(Storage storage, List<DataOrigin> origins) {
-        return settings instanceof Dataset files && shape.readsPrompts()
-                ? ImageHints.warnings(storage, files)
-                : List.of();
+        return settings instanceof Dataset files && needsPrompts() ? ImageHints.warnings(storage, files) : List.of();
     }
 
     @Override
@@ -96,10 +94,13 @@ record MediaDataRules(RowTask settings, RequiredColumns required, ModelSpec mode
 
     @Override
     public Map<RowHint, String> rowHints(Problem problem, RowDecoder decoder) {
-        boolean isMeant = settings.hasConfirmedColumns()
+        return needsPrompts() && problem.prompt().isBlank() ? Map.of(RowHint.EMPTY_PROMPT, "") : Map.of();
+    }
+
+    /** A recipe may say that the images have none. */
+    private boolean needsPrompts() {
+        boolean hasNone = settings.hasConfirmedColumns()
                 && ImageColumns.NO_PROMPT.equals(settings.columns().get(RowTask.PROMPT));
-        return shape.readsPrompts() && problem.prompt().isBlank() && !isMeant
-                ? Map.of(RowHint.EMPTY_PROMPT, "")
-                : Map.of();
+        return shape.readsPrompts() && !hasNone;
     }
 }
