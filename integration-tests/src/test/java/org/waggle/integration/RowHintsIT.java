@@ -240,8 +240,8 @@ class RowHintsIT {
     }
 
     @Test
-    void toolsBesideATextPromptAreReported() throws IOException {
-        assertThat(shown(file("a.jsonl", "{'query':'Hi','tools':[{'name':'f'}]}"), GRPO))
+    void namesOfToolsBesideATextPromptAreReported() throws IOException {
+        assertThat(shown(file("a.jsonl", "{'query':'Hi','tools':['add','search']}"), GRPO))
                 .contains("hint: columns that are not read: tools (");
     }
 
