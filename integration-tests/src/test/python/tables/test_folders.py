@@ -6,12 +6,18 @@ from pathlib import Path
 
 import pyspark
 import pytest
+from pyarrow import parquet
+from waggle import Error
 
 from support.cli import LAUNCHER, ROOT, SPARK, run
 from support.slices import sliced
 from tables.lake import FORMATS, IVY_SETTINGS, RECIPE, Table, answers
 
 NOTHING_HELD_OUT = ("--set", "task.held-out=0")
+
+
+def rows_in_files(folder: Path) -> int:
+    return sum(parquet.read_metadata(file).num_rows for file in folder.glob("*.parquet") if file.stat().st_size > 0)
 
 
 @pytest.fixture(scope="module")
@@ -25,7 +31,7 @@ def tables(lake) -> dict[str, Table]:
     written["iceberg"].append(range(20, 30))
     lake.spark.sql(f"CALL lake.system.rollback_to_snapshot('iceberg_sums', {first})")
     for table in written.values():
-        assert len(answers(table.data / "*.parquet")) > 4
+        assert rows_in_files(table.data) > 4
     return written
 
 
@@ -53,8 +59,13 @@ def test_without_its_connector_a_table_is_read_as_plain_files_only_on_request(wa
     assert refused == 2
     assert "--packages" in why
     assert code == 0, out + err
-    assert f"{len(answers(data / '*.parquet'))} rows: " in out + err
+    assert f"{rows_in_files(data)} rows: " in out + err
     assert "is read as plain files" in out + err
+
+
+def test_inference_refuses_the_files_of_a_table(tables):
+    with pytest.raises(Error, match="its files are named"):
+        answers(tables["delta"].data / "*.parquet")
 
 
 @pytest.mark.parametrize("kind", sliced(FORMATS, "iceberg"))
