@@ -106,15 +106,15 @@ def test_glm_learns_the_next_role_as_its_stop_token(waggle, reasoning):
 
     example = sft_example(waggle, tokenizer, GLM_STOPS, chat)
 
-    user = tokenizer.convert_tokens_to_ids("<|user|>")
-    assert tokenizer.decode([token for token, _ in example]) == tokenizer.decode(
-        [*tokenizer.apply_chat_template(chat)["input_ids"], user]
-    )
+    # The generation prompt opens a reasoning block, which a plain reply closes.
+    last = (reasoning or "</think>") + TEXTS[4] + "<|user|>"
+    prompt = tokenizer.apply_chat_template(chat[:-1], add_generation_prompt=True)["input_ids"]
+    assert tokenizer.decode([token for token, _ in example]) == tokenizer.decode(prompt) + last
     turns = [tokenizer.decode([token for token, _ in run]) for trained, run in groupby(example, lambda pair: pair[1]) if trained]
     assert turns == [
         TEXTS[2] + "<|user|>",
         "<tool_call>weigh<arg_key>what</arg_key><arg_value>iron</arg_value></tool_call><|observation|>",
-        reasoning + TEXTS[4] + "<|user|>",
+        last,
     ]
 
 
