@@ -42,7 +42,20 @@ public record UnreadColumns(RowTask settings, boolean imitates, Predicate<String
                 .filter(column -> column.getValue().varies() && !settings.hasTrainersColumns())
                 .flatMap(column -> ambiguity(column.getKey(), column.getValue(), sharePrompts).stream())
                 .findFirst();
-        return Stream.concat(refusal.stream(), listed(unread).stream()).toList();
+        return Stream.of(refusal, images(unread), listed(unread))
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    /** Only the rows show whether a table's column of images is empty, as it is in many datasets of text. */
+    private Optional<Warning> images(List<Map.Entry<String, ColumnContent>> unread) {
+        return unread.stream()
+                .map(Map.Entry::getKey)
+                .filter(column -> column.matches("(?i)images?") && !settings.hasTrainersColumns())
+                .findFirst()
+                .map(column -> WarningKind.UNREAD_IMAGES.of(
+                        "the model would answer without column '%s' (use a vision-language model and image files; if the text suffices, set task.columns, or remove the column)"
+                                .formatted(column)));
     }
 
     private Optional<Warning> ambiguity(String column, ColumnContent content, boolean sharePrompts) {

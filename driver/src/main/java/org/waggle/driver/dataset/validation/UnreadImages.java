@@ -39,16 +39,13 @@ record UnreadImages(RowTask settings, boolean readsImages) {
                 .toList();
     }
 
-    /**
-     * Returns a refusal. For a model of text, a recipe that lists the columns has confirmed that it needs no images.
-     */
+    /** For a vision-language model, returns a warning, even if the recipe lists the columns. */
     List<Warning> warnings(Schema schema) {
-        String problem = readsImages
-                ? "the model reads images, but does not see column '%1$s' (add %2$s: %1$s to task.columns, or remove the column; web addresses are not downloaded)"
-                : "the model reads no images, so it would answer without column '%1$s' (use a vision-language model; if the text suffices, set task.columns, or remove the column)";
         return column(schema)
-                .filter(column -> readsImages || (settings.hasDetectedColumns() && schema.hasValues(column)))
-                .map(column -> WarningKind.UNREAD_IMAGES.of(problem.formatted(column, RowTask.IMAGES)))
+                .filter(column -> readsImages)
+                .map(column -> WarningKind.UNREAD_IMAGES.of(
+                        "the model reads images, but does not see column '%1$s' (add %2$s: %1$s to task.columns, or remove the column; web addresses are not downloaded)"
+                                .formatted(column, RowTask.IMAGES)))
                 .stream()
                 .toList();
     }
@@ -58,7 +55,7 @@ record UnreadImages(RowTask settings, boolean readsImages) {
         return PromptImageColumn.of(schema)
                 .or(() -> schema.names().stream()
                         .filter(OTHER_NAME.asMatchPredicate())
-                        .filter(column -> readsImages && !schema.isScalar(column))
+                        .filter(column -> readsImages && !(schema.hasValues(column) && schema.isScalar(column)))
                         .findFirst())
                 .filter(column -> !settings.columns().containsKey(RowTask.IMAGES))
                 .filter(column -> settings.columns().entrySet().stream()
