@@ -18,12 +18,15 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.resolve.BegunRun;
 import org.waggle.common.recipe.resolve.CompletionLimits;
 import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.recipe.resolve.TrainedFormat;
+import org.waggle.common.recipe.yaml.RecipeWriter;
 import org.waggle.common.storage.Json;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.run.resolve.RunResolutionContext;
+import org.waggle.driver.run.resolve.TrainingRecipes;
 import org.waggle.driver.table.TableModel;
 import org.waggle.driver.train.phase.PhasePlugin;
 import org.waggle.executor.prompt.task.RowTask;
@@ -114,6 +117,32 @@ class ContinuedModelIT {
                     .as(model)
                     .isEqualTo(STOP);
         }
+    }
+
+    @Test
+    void aBegunSeriesKeepsItsOwnColumnsAndNotThoseOfItsBase() throws IOException {
+        String both = file("both.jsonl", "{\"ticket\": \"A\", \"party\": \"1\", \"prompt\": \"B\", \"answer\": \"2\"}");
+        String given = "{models: '%s', task: {path: '%s'%%s}, rewards: random}".formatted(first, both);
+        TrainingRecipes recipes = new TrainingRecipes(
+                new RunResolutionContext(
+                        storage(), SharedSpark.session().sparkContext().getConf()),
+                warning -> {});
+        Recipe begun =
+                recipes.read("my.yaml", given.formatted(", columns: {prompt: prompt, answer: answer}"), List.of());
+        String unstated = given.formatted("");
+        BegunRun last = new BegunRun(
+                "recipe.yaml",
+                new RecipeWriter(PhasePlugin.components()).write(begun),
+                Optional.of(unstated),
+                true,
+                note -> {});
+
+        assertThat(((RowTask) recipes.readToContinue("my.yaml", unstated, List.of(), last)
+                                .task())
+                        .columns())
+                .isEqualTo(((RowTask) begun.task()).columns());
+        assertThat(((RowTask) recipes.read("my.yaml", unstated, List.of()).task()).columns())
+                .containsAllEntriesOf(COLUMNS);
     }
 
     @Test

@@ -27,9 +27,11 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.PlacementRecipe;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.resolve.BegunRun;
 import org.waggle.common.recipe.resolve.CompletionLimits;
 import org.waggle.common.recipe.resolve.ResolutionContext;
 import org.waggle.common.recipe.resolve.ResolutionContext.Cluster;
+import org.waggle.common.recipe.resolve.StoredPrompts;
 import org.waggle.common.recipe.resolve.TrainedFormat;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
@@ -67,6 +69,7 @@ public final class RunResolutionContext implements ResolutionContext {
     private Optional<Scans> scans = Optional.empty();
     private Function<Recipe, EngineRecipe> refit = Recipe::engine;
     private Map<String, String> trainedColumns = Map.of();
+    private Optional<Map<String, String>> seriesColumns = Optional.empty();
     private Optional<TrainedFormat> evaluated = Optional.empty();
     private Map<String, CompletionLimits> ofData = Map.of();
 
@@ -122,14 +125,21 @@ public final class RunResolutionContext implements ResolutionContext {
     public RunResolutionContext forModels(List<String> folders) {
         RunResolutionContext copy = new RunResolutionContext(storage, settings, executors, columns, folders, warnings);
         copy.scans = scans;
+        copy.seriesColumns = seriesColumns;
         return copy;
     }
 
     @Override
     public ResolutionContext keepingColumns(Map<String, String> trained) {
         RunResolutionContext copy = forModels(models);
-        copy.trainedColumns = trained;
+        copy.trainedColumns = seriesColumns.orElse(trained);
         return copy;
+    }
+
+    /** A series goes on from its last run's model, so it inherits that run's columns and not those of its base. */
+    void continuing(Optional<BegunRun> begun) {
+        seriesColumns =
+                begun.filter(BegunRun::isOfSeries).map(run -> StoredPrompts.columns(run.source(), run.recipe()));
     }
 
     /** Has a cluster read tables and large files, instead of this process, and returns this context. */

@@ -84,6 +84,7 @@ public record TrainingRecipes(RunResolutionContext context, Consumer<Warning> lo
     private Recipe resolve(
             String source, String yaml, List<String> overrides, RecipeCheck check, Optional<BegunRun> begun) {
         components.replaced().forEach(replaced -> context.warn(WarningKind.REPLACED_COMPONENT.of(replaced)));
+        context.continuing(begun);
         Recipe read = new RecipeReader(components, context).continuing(begun).read(source, yaml, overrides, check);
         Recipe recipe = begun.map(run -> ThinkingChoice.keptIn(read, run))
                 .orElseGet(() -> new ThinkingChoice(context).madeIn(read));
