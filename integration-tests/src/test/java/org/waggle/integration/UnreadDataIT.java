@@ -208,7 +208,7 @@ class UnreadDataIT {
         String task = rows(
                 "a.jsonl",
                 "{'messages':[{'role':'user','content':'Count #.','images':['#.png'],'name':'Ann'},"
-                        + "{'role':'assistant','content':'None','loss_weight':0,'train':true,'annotations':[]},{'role':'user','content':"
+                        + "{'role':'assistant','content':'None','importance':0,'train':true,'annotations':[]},{'role':'user','content':"
                         + "[{'type':'text','text':'Again.','lang':'en'}]},{'role':'assistant','content':[{'type':'reasoning','text':'Hm.'}],"
                         + "'thought':'Small.','toolCalls':[{'name':'zoom'}]}],'chat_template_kwargs':{'tone':'dry'}}");
 
@@ -217,7 +217,7 @@ class UnreadDataIT {
                 .contains(
                         "key 'images' (4 rows, such as [\"0.png\"])",
                         "key 'name'",
-                        "key 'loss_weight'",
+                        "key 'importance'",
                         "key 'thought'",
                         "key 'toolCalls'",
                         "part key 'lang'",

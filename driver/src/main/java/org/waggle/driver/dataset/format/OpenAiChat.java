@@ -26,7 +26,7 @@ record OpenAiChat() implements DatasetFormat {
 
     /** The keys with which other trainers' datasets exclude a turn from the loss. */
     private static final List<String> LOSS_FLAGS =
-            List.of("loss", "loss_mask", "step_loss_mask", "train", "training", "trainable");
+            List.of("loss", "loss_mask", "step_loss_mask", "loss_weight", "train", "training", "trainable");
 
     private static final Predicate<String> OFF =
             Pattern.compile("(?i)false|0(\\.0+)?").asMatchPredicate();

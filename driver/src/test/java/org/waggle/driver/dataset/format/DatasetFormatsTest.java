@@ -275,7 +275,7 @@ class DatasetFormatsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"loss", "loss_mask", "step_loss_mask", "train", "training", "trainable"})
+    @ValueSource(strings = {"loss", "loss_mask", "step_loss_mask", "loss_weight", "train", "training", "trainable"})
     void aLossFlagThatIsOffMasksItsTurn(String flag) throws Exception {
         Set<String> off = Set.of("false", "0", "0.0");
         for (String value : List.of("false", "0", "0.0", "true", "1", "0.5", "null")) {
