@@ -118,7 +118,12 @@ class MeaningOfDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"train.jsonl, new.csv", "2025/train.jsonl, 2024/train.csv", "tickets.2025.jsonl, tickets.2024.csv"})
+    @CsvSource({
+        "train.jsonl, new.csv",
+        "2025/train.jsonl, 2024/train.csv",
+        "tickets.2025.jsonl, tickets.2024.csv",
+        "jan.jsonl, feb.xlsx"
+    })
     void neitherTrainingNorInferenceLeavesOutAFileInAnotherFormat(String lines, String csv) throws IOException {
         data.file("a/" + lines, "{'prompt':'Ho','completion':'1'}");
         data.file("a/" + csv, "id,prompt,completion", "7,Hi,1");

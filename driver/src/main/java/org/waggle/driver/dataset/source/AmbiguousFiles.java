@@ -31,8 +31,10 @@ record AmbiguousFiles(Storage storage, Dataset settings, List<DataFile> files, L
     /** Marks a file that Hugging Face datasets has converted from others. */
     private static final Pattern SHARD = Pattern.compile("-[0-9]{5}-of-[0-9]{5}");
 
+    private static final Pattern OPAQUE_TABLE = Pattern.compile("(?is).*\\.(xls[xmb]?|ods|orc|avro)");
+
     private static final Pattern EXTENSION =
-            Pattern.compile("(?is)\\.(jsonl?|ndjson|[ct]sv|parquet|arrow|orc|txt)\\b.*");
+            Pattern.compile("(?is)\\.(jsonl?|ndjson|[ct]sv|parquet|arrow|orc|txt|xls[xmb]?|ods|avro)\\b.*");
 
     /** Whether a file is like train.csv beside test.csv. Other files are then taken for the source of those. */
     private boolean isSurelySplit(DataFile trained) {
@@ -55,14 +57,14 @@ record AmbiguousFiles(Storage storage, Dataset settings, List<DataFile> files, L
     void refuseUnsplit(List<DataFile> rest, Predicate<DataFile> hasPrompts) {
         boolean isSplit = trained.stream().anyMatch(this::isSurelySplit);
         List<String> names = rest.stream()
+                .filter(file -> file.status().getLen() > 0)
                 .filter(file -> isInOtherFormat(file)
-                        ? UnreadFiles.format(file).isPresent()
-                                && !isCopy(file, trained)
+                        ? !isCopy(file, trained)
                                 && (!isSplit || SplitName.of(file.name()).kind().isPresent())
                         : !isSplit
                                 && file.use() == Use.OTHER_SPLIT
                                 && file.note().isEmpty())
-                .filter(file -> file.status().getLen() > 0 && hasPrompts.test(file))
+                .filter(file -> isOpaqueTable(file) || hasPrompts.test(file))
                 .map(DataFile::name)
                 .toList();
         if (!names.isEmpty() && !trained.isEmpty()) {
@@ -82,6 +84,11 @@ record AmbiguousFiles(Storage storage, Dataset settings, List<DataFile> files, L
         return file.use() == Use.NO_DATA
                 && !settings.format().fits(file.name())
                 && !SplitName.of(file.name()).isHeldOut();
+    }
+
+    /** Whether a file is a table whose columns cannot be looked at here. Iceberg keeps Avro files as metadata. */
+    static boolean isOpaqueTable(DataFile file) {
+        return OPAQUE_TABLE.matcher(file.name()).matches() && !("/" + file.name()).contains("/metadata/");
     }
 
     /** Whether a file in another format has the name of one that is read, or either is a published conversion. */

@@ -71,13 +71,13 @@ public record UnreadFiles(Storage storage, Dataset settings) {
     /**
      * Refuses a folder whose rows are spread over several formats, for inference, which reads all files of one.
      *
-     * @throws RunException if a file in another format shares a column with those that are read, and is no copy
+     * @throws RunException if a file in another format may share a column with those that are read, and is no copy
      */
     public static void requireOneFormat(Storage storage, String path, DataFormat format) {
         Map<Boolean, List<DataFile>> byFormat = new DataFiles(storage, format)
                 .list(path).stream()
-                        .filter(file ->
-                                file.status().getLen() > 0 && format(file).isPresent())
+                        .filter(file -> file.status().getLen() > 0
+                                && (format(file).isPresent() || AmbiguousFiles.isOpaqueTable(file)))
                         .collect(Collectors.partitioningBy(file -> format.fits(file.name())));
         List<DataFile> read = byFormat.getOrDefault(true, List.of()).stream()
                 .filter(file -> file.use() != Use.NO_DATA)
@@ -85,12 +85,18 @@ public record UnreadFiles(Storage storage, Dataset settings) {
         for (DataFile other : byFormat.getOrDefault(false, List.of())) {
             if (!read.isEmpty()
                     && !AmbiguousFiles.isCopy(other, read)
-                    && !Collections.disjoint(columnNames(storage, other), columnNames(storage, read.get(0)))) {
+                    && mayShareColumns(storage, other, read.get(0))) {
                 throw RunException.input(
                         "Cannot read data %s: %s and %s have rows in different formats (give a pattern of files of one format)",
                         path, read.get(0).name(), other.name());
             }
         }
+    }
+
+    private static boolean mayShareColumns(Storage storage, DataFile one, DataFile other) {
+        return AmbiguousFiles.isOpaqueTable(one)
+                || AmbiguousFiles.isOpaqueTable(other)
+                || !Collections.disjoint(columnNames(storage, one), columnNames(storage, other));
     }
 
     /** Returns none for a file that has no rows, such as a description in JSON. */
