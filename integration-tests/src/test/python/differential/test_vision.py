@@ -6,8 +6,6 @@ import json
 import re
 import shlex
 import shutil
-import subprocess
-import sys
 from contextlib import nullcontext
 from pathlib import Path
 
@@ -192,8 +190,8 @@ def test_images_that_the_model_does_not_see_are_reported(photos, folder, tmp_pat
         names(folder.parent / "decoder", "text", {"models.policy.prompts": "plain"}, **blind)
     with pytest.raises(waggle.Error, match=r"(?s)Cannot start the run.*does not see column 'image'"):
         names(folder, "listed", listed, **blind)
-    with pytest.raises(waggle.Error, match=r"(?s)Cannot start the run.*does not see column 'photo'"):
-        waggle.Sft(folder, **blind).fit(photos.withColumnRenamed("image", "photo"), run=tmp_path / "renamed")
+    with pytest.raises(waggle.Error, match=r"(?s)Cannot start the run.*would answer without column 'figure'"):
+        waggle.Sft(folder, **blind).fit(photos.withColumnRenamed("image", "figure"), run=tmp_path / "renamed")
     assert not {"unread-images", "unread-columns"} & names(folder, "named", inputCol="prompt")
 
 
@@ -284,11 +282,9 @@ def test_a_table_without_the_images_of_training_is_refused(photos, folder, tmp_p
     assert model.transform([{"prompt": QUESTION, "image": ""}], max_tokens=1).first().answer is not None
 
 
-def test_inference_reports_bytes_in_a_column_of_another_name(folder):
-    rows = [{"prompt": QUESTION, "photo": {"bytes": png(0)}}]
-    script = f"import waggle; waggle.session(); waggle.Model.load({str(folder)!r}).transform({rows!r})"
+@pytest.mark.parametrize("column", ["photo", "image_path"])
+def test_inference_stops_at_images_in_a_column_of_another_name(spark, folder, column):
+    rows = [{"prompt": QUESTION, column: {"bytes": png(0)} if column == "photo" else "a.png"}]
 
-    # The hint goes to the log of the JVM, which only a new process lets a test capture.
-    done = subprocess.run([sys.executable, "-c", script], capture_output=True, text=True, check=True)
-
-    assert "the prompts omit photo (if it has images, rename it to image)" in done.stderr
+    with pytest.raises(waggle.Error, match=f"Cannot show column {column} .*rename it to image"):
+        waggle.Model.load(folder).transform(rows)

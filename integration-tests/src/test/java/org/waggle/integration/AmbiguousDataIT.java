@@ -1,6 +1,7 @@
 package org.waggle.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.waggle.integration.DataPreview.GRPO;
 
 import java.io.IOException;
@@ -84,12 +85,34 @@ class AmbiguousDataIT {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         'solution':'By rule 99.','final_answer':'3'             | ground truth: 3
         'tools':[{'name':'add','parameters':{}}],'answer':'3'   | tools (prompt_tools)
+        'context':'A list.','instruction':'Count them.'         | Count them.
         'option_a':'Few','option_b':'Some','option_c':'Many'    | C. Many
         """)
     void whatBelongsToAQuestionIsRead(String columns, String expected) throws IOException {
         String task = rows("a.jsonl", "{'question':'How many are #?',%s}".formatted(columns));
 
         assertThat(data.shown(task, GRPO)).contains(expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"image", "video", "audios"})
+    void aRunStopsAtMediaThatTheModelWouldNotGet(String column) throws IOException {
+        data.shown(rows("a.jsonl", "{'question':'What is in #?','answer':'A','%s':'#.bin'}".formatted(column)), "sft");
+
+        assertThat(data.refusals()).singleElement().asString().contains("would answer without column '" + column);
+    }
+
+    @Test
+    void aRunStopsAtPartsOfMessagesThatWouldVanish() throws IOException {
+        String row = "{'messages':[{'role':'user','content':[{'type':'text','text':'Rate #.'},{'type':'%s'}]},"
+                + "{'role':'assistant','content':'Good.'}]}";
+        String onlyTexts = DataPreview.CHATML.replace("{{ m.content }}", "{{ m.content if m.content is string }}");
+
+        data.shown(
+                rows("a.jsonl", row.formatted("note")), "sft", "models.policy.chat-template='%s'".formatted(onlyTexts));
+        assertThat(data.refusals()).singleElement().asString().contains("a message of several parts");
+        assertThatThrownBy(() -> data.shown(rows("b.jsonl", row.formatted("tool_result")), "sft"))
+                .hasMessageContaining("store calls in tool_calls");
     }
 
     @Test

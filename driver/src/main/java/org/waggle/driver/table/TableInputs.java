@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
@@ -18,6 +19,7 @@ import org.apache.spark.sql.types.ArrayType;
 import org.apache.spark.sql.types.BinaryType;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.StringType;
+import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
@@ -43,6 +45,9 @@ import org.waggle.executor.rollout.inference.InferenceModel;
  * @param others additional columns to read
  */
 record TableInputs(TableColumns table, InferenceModel model, Map<String, String> roles, List<String> others) {
+    private static final Pattern IMAGE_NAME =
+            Pattern.compile("(?i)(img|image|photo|picture|screenshot)s?([_ ]?(path|file|file_?name)s?)?");
+
     /**
      * A table with one more column, a struct of the values that are read.
      *
@@ -223,13 +228,17 @@ record TableInputs(TableColumns table, InferenceModel model, Map<String, String>
         if (roles.containsKey(RowTask.IMAGES)) {
             return Optional.empty();
         }
+        for (StructField field : table.schema().fields()) {
+            boolean isImage = hasBytes(field.dataType())
+                    || IMAGE_NAME.matcher(field.name()).matches();
+            if (isImage && !roles.containsValue(field.name())) {
+                throw RunException.input(
+                        "Cannot show column %s to the model (if it has images, rename it to image; otherwise drop it)",
+                        field.name());
+            }
+        }
         return Optional.ofNullable(model.columns().get(RowTask.IMAGES))
-                .map("the table lacks the column %s, whose images the model was trained with"::formatted)
-                .or(() -> Stream.of(table.schema().fields())
-                        .filter(field -> hasBytes(field.dataType()) && !roles.containsValue(field.name()))
-                        .findFirst()
-                        .map(field ->
-                                "the prompts omit %s (if it has images, rename it to image)".formatted(field.name())));
+                .map("the table lacks the column %s, whose images the model was trained with"::formatted);
     }
 
     private static boolean hasBytes(DataType type) {

@@ -139,6 +139,16 @@ final class TemplateProbe {
                 ((ObjectNode) message)
                         .put(CONTENT, probe.marker("the text beside a tool call (prompts.tool-format keeps it)"));
             }
+            // Many templates render a list of parts as nothing.
+            for (JsonNode part : message.path(CONTENT)) {
+                if (part instanceof ObjectNode text
+                        && text.path("type").asText().equals("text")) {
+                    text.put(
+                            "text",
+                            text.path("text").asText()
+                                    + probe.marker("a message of several parts (store its content as one text)"));
+                }
+            }
         }
         return probe.omitted(render);
     }

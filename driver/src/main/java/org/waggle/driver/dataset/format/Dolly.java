@@ -26,7 +26,7 @@ record Dolly() implements DatasetFormat {
         }
         boolean isQuestion = roles.isIn(RowTask.PROMPT, "question");
         if (isQuestion) {
-            roles.assign(RowTask.CONTEXT, "instruction");
+            roles.assign(roles.has(RowTask.CONTEXT) ? RowTask.INPUT : RowTask.CONTEXT, "instruction");
         }
         // Without another reply, the body may be the answer to the question.
         if (isQuestion && roles.hasReply()) {

@@ -60,6 +60,11 @@ record OpenAiChat() implements DatasetFormat {
         for (JsonNode part : parts) {
             String type = part.path("type").asText();
             boolean isRead = part.path(ImageMessages.IMAGE).asText().startsWith(ImageFile.REFERENCE);
+            if (type.matches("tool_(use|result)")) {
+                throw new BadRow(
+                        "column '%s' has a message with a part of type %s (store calls in tool_calls, and results in messages with the role tool)",
+                        column, type);
+            }
             if (type.matches("(input_)?(image|audio|video|file)(_url)?") && !isRead) {
                 throw new BadRow(
                         "column '%s' has a message with a part of type %s (must be text%s)",

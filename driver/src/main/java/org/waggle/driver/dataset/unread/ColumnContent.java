@@ -18,6 +18,7 @@ import org.waggle.executor.prompt.task.DataFormat;
  * @param lists those of them that list several numbers or texts
  * @param flags booleans, and lists of them
  * @param splits values that name a split, such as {@code test}
+ * @param images values that are bytes, or the names of images
  * @param first the first value
  * @param other the first value that differs from it; empty if there is none
  */
@@ -30,6 +31,7 @@ record ColumnContent(
         long lists,
         long flags,
         long splits,
+        long images,
         String first,
         String other)
         implements Serializable {
@@ -70,6 +72,7 @@ record ColumnContent(
                 count(texts.size() > 1 && !added.isEmpty()),
                 count(isFlag),
                 count(SPLIT.matcher(value.asText()).matches()),
+                count(value.equals(Schema.ANY_BINARY) || texts.stream().anyMatch(DataFormat.IMAGES::fits)),
                 Quote.of(Schema.typed(value)),
                 "");
     }
@@ -89,6 +92,7 @@ record ColumnContent(
                 lists + later.lists,
                 flags + later.flags,
                 splits + later.splits,
+                images + later.images,
                 first,
                 varies() ? other : differing);
     }

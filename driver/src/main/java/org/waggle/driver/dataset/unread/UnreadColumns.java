@@ -21,9 +21,12 @@ import org.waggle.executor.prompt.task.RowTask;
  * lack, lists, and values that tell rows apart, such as a split, a weight or a tolerance.
  *
  * @param imitates whether a phase trains on the rows' own completions
+ * @param readsImages whether the model could see images
  * @param isReadElsewhere tests a column's name for whether a reward, an environment or a series reads it
  */
-public record UnreadColumns(RowTask settings, boolean imitates, Predicate<String> isReadElsewhere) {
+public record UnreadColumns(
+        RowTask settings, boolean imitates, boolean readsImages, Predicate<String> isReadElsewhere) {
+    private static final Pattern MEDIA = Pattern.compile("(?i)(image|video|audio)s?");
     private static final Pattern SPLIT_FLAG = Pattern.compile(
             "(?i)(is|in)[_ ]?(train(ing)?|test|val(idation)?|eval|dev)([_ ]?set)?|(is[_ ]?)?h[eo]ld[_ ]?out");
 
@@ -35,27 +38,37 @@ public record UnreadColumns(RowTask settings, boolean imitates, Predicate<String
     public List<Warning> of(ColumnSurvey survey, boolean sharePrompts) {
         List<Map.Entry<String, ColumnContent>> unread = survey.contents().entrySet().stream()
                 .filter(column -> matters(ColumnName.of(leaf(column.getKey())), column.getValue()))
-                .filter(column -> !isReadElsewhere.test(column.getKey())
-                        && !isReadElsewhere.test(column.getKey().replaceFirst("(?s)\\..*", "")))
+                .filter(column -> !isRead(column.getKey()))
                 .toList();
         Optional<Warning> refusal = unread.stream()
                 .filter(column -> column.getValue().varies() && !settings.hasTrainersColumns())
                 .flatMap(column -> ambiguity(column.getKey(), column.getValue(), sharePrompts).stream())
                 .findFirst();
-        return Stream.of(refusal, images(unread), listed(unread))
+        return Stream.of(refusal, media(survey), listed(unread))
                 .flatMap(Optional::stream)
                 .toList();
     }
 
-    /** Only the rows show whether a table's column of images is empty, as it is in many datasets of text. */
-    private Optional<Warning> images(List<Map.Entry<String, ColumnContent>> unread) {
-        return unread.stream()
-                .map(Map.Entry::getKey)
-                .filter(column -> column.matches("(?i)images?") && !settings.hasTrainersColumns())
+    private boolean isRead(String path) {
+        return isReadElsewhere.test(path) || isReadElsewhere.test(column(path));
+    }
+
+    private static String column(String path) {
+        return path.replaceFirst("(?s)\\..*", "");
+    }
+
+    /** Only the rows show whether a column of media is empty, as it is in many datasets of text. */
+    private Optional<Warning> media(ColumnSurvey survey) {
+        boolean lacksImages = readsImages && !has(RowTask.IMAGES);
+        return survey.contents().entrySet().stream()
+                .filter(path -> !isRead(path.getKey()) && !settings.hasTrainersColumns())
+                .filter(path -> MEDIA.matcher(column(path.getKey())).matches()
+                        || (lacksImages
+                                && path.getValue().isUsual(path.getValue().images())))
                 .findFirst()
-                .map(column -> WarningKind.UNREAD_IMAGES.of(
-                        "the model would answer without column '%s' (use a vision-language model and image files; if the text suffices, set task.columns, or remove the column)"
-                                .formatted(column)));
+                .map(path -> WarningKind.UNREAD_IMAGES.of(
+                        "the model would answer without column '%s' (only images are read, by a vision-language model and with the role %s; if the text suffices, set task.columns, or remove the column)"
+                                .formatted(column(path.getKey()), RowTask.IMAGES)));
     }
 
     private Optional<Warning> ambiguity(String column, ColumnContent content, boolean sharePrompts) {

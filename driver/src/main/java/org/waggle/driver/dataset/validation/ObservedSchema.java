@@ -97,11 +97,12 @@ public record ObservedSchema(
      * @param locations a {@link RowLocation#resolver}
      * @throws org.waggle.common.failure.RunException if the meaning of a detected label is ambiguous
      */
-    public List<Warning> warnings(RowTask settings, RequiredColumns required, Function<Row, String> locations) {
+    public List<Warning> warnings(
+            RowTask settings, RequiredColumns required, boolean readsImages, Function<Row, String> locations) {
         Consumers consumers = required.consumers();
         PartitionSurvey survey = survey(settings);
         survey.classes().refuse(settings);
-        List<Warning> warnings = unread(survey, settings, consumers, locations);
+        List<Warning> warnings = unread(survey, settings, consumers, readsImages, locations);
         survey.prompts().warning().ifPresent(warnings::add);
         warnings.addAll(survey.rewards().warnings(consumers.train().rewards()));
         warnings.addAll(survey.labels().warnings(consumers.phases()));
@@ -129,7 +130,11 @@ public record ObservedSchema(
     }
 
     private static List<Warning> unread(
-            PartitionSurvey survey, RowTask settings, Consumers consumers, Function<Row, String> locations) {
+            PartitionSurvey survey,
+            RowTask settings,
+            Consumers consumers,
+            boolean readsImages,
+            Function<Row, String> locations) {
         CodeReaders code = new CodeReaders(consumers);
         List<Warning> warnings = new ArrayList<>();
         // Spark's binaryFile source names the file that the images' column holds.
@@ -138,6 +143,7 @@ public record ObservedSchema(
         warnings.addAll(new UnreadColumns(
                         settings,
                         consumers.imitate(),
+                        readsImages,
                         code.or(consumers.newDataColumn()::equalsIgnoreCase)
                                 .or(settings.heldOut()::readsColumn)
                                 .or(isFileName))

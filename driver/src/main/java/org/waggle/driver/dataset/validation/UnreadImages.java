@@ -2,7 +2,6 @@ package org.waggle.driver.dataset.validation;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.warning.Warning;
 import org.waggle.common.warning.WarningKind;
@@ -16,10 +15,6 @@ import org.waggle.executor.prompt.task.RowTask;
  * @param readsImages whether the model could
  */
 record UnreadImages(RowTask settings, boolean readsImages) {
-    /** Names that may also stand for where an image came from, so that detection does not take them. */
-    private static final Pattern OTHER_NAME =
-            Pattern.compile("(?i)(img|image|photo|picture)s?([_ ]?(path|file|file_?name|url)s?)?");
-
     /** Throws a {@link RunException} if the recipe shows images to a model that reads none. */
     void requireReadable() {
         if (!readsImages && settings.columns().containsKey(RowTask.IMAGES)) {
@@ -53,10 +48,6 @@ record UnreadImages(RowTask settings, boolean readsImages) {
     /** A role of the user's own, such as {@code image}, passes its column only to the rewards. */
     private Optional<String> column(Schema schema) {
         return PromptImageColumn.of(schema)
-                .or(() -> schema.names().stream()
-                        .filter(OTHER_NAME.asMatchPredicate())
-                        .filter(column -> readsImages && !(schema.hasValues(column) && schema.isScalar(column)))
-                        .findFirst())
                 .filter(column -> !settings.columns().containsKey(RowTask.IMAGES))
                 .filter(column -> settings.columns().entrySet().stream()
                         .noneMatch(role ->
