@@ -34,8 +34,8 @@ public record Mcp(
         @Default("[]") @Doc("The tools that the policy may call, in this order; empty for all.")
         List<String> tools,
 
-        @Default("true")
-        @Doc("Whether an executor's episodes share one process or session. Set false for tools that keep state.")
+        @Default("false")
+        @Doc("Whether an executor's episodes share one process or session. Set true for tools that keep no state.")
         boolean shared,
 
         @Default("60")
