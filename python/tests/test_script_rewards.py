@@ -190,6 +190,26 @@ def test_mistakes_are_reported_before_the_first_step(tmp_path):
     assert not (tmp_path / "recipe.yaml").exists()
 
 
+def test_tools_get_one_worker_if_a_reward_reads_what_they_write(tmp_path):
+    submitted = []
+
+    def submit(answer: int) -> str:
+        """Records an answer.
+
+        Args:
+            answer: The answer.
+        """
+        submitted.append(answer)
+        return "Recorded"
+
+    def workers(reward, name):
+        waggle.Grpo(BASE, reward, tools=[submit], steps=1, problems=1, num_generations=2, max_tokens=4).fit(ROWS, tmp_path / name)
+        return re.search(r"^  workers: (\d+)", (tmp_path / name / "recipe.yaml").read_text(), re.MULTILINE)[1]
+
+    assert workers(lambda completions, **_: [float(len(submitted))] * len(completions), "tied") == "1"
+    assert workers(lambda completions, **_: [0.0] * len(completions), "free") == "0"
+
+
 def test_a_reward_is_tied_to_tools_by_what_they_share():
     calls, own, count = [], [], 0
 
