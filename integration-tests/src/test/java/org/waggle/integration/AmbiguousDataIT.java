@@ -7,6 +7,9 @@ import static org.waggle.integration.DataPreview.GRPO;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.IntStream;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SparkSession;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -15,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.waggle.ml.PolicyModel;
 
 /** What a table may mean is read, or else stops the run. JSON is written with single quotes. */
 @ExtendWith(SharedSpark.class)
@@ -113,6 +117,28 @@ class AmbiguousDataIT {
         assertThat(data.refusals()).singleElement().asString().contains("a message of several parts");
         assertThatThrownBy(() -> data.shown(rows("b.jsonl", row.formatted("tool_result")), "sft"))
                 .hasMessageContaining("store calls in tool_calls");
+    }
+
+    @Test
+    void aPairHasItsTextAndNoPhaseGoesWithoutAPartOfItsPrompt() throws IOException {
+        String pair = "{'instruction':'Sum it up.','text':'A tale of 9# cats.','chosen':'Cats.','rejected':'Dogs.'}";
+        String chat = "{'prompt':[{'role':'user','content':'Who is #?'}],'context':'It is agent 9# of old.'}";
+
+        assertThat(data.shown(rows("a.jsonl", pair), "dpo")).contains("A tale of 9");
+        assertThat(data.refusals()).isEmpty();
+        data.shown(rows("b.jsonl", chat), GRPO);
+        assertThat(data.refusals()).singleElement().asString().contains("would not see column context");
+    }
+
+    @Test
+    void inferenceDoesNotGuessWhatATextBesideAQuestionIs() {
+        SparkSession spark = SharedSpark.session();
+        Dataset<Row> table = spark.sql("SELECT 'Who?' question, 'It was Ann.' text");
+        PolicyModel model = new PolicyModel().setSource(data.model().toString());
+
+        assertThatThrownBy(() -> model.transform(table)).hasMessageContaining("rename it to context");
+        assertThat(model.transform(table.withColumnRenamed("text", "context")).columns())
+                .contains("context");
     }
 
     @Test

@@ -45,8 +45,8 @@ import org.waggle.executor.rollout.inference.InferenceModel;
  * @param others additional columns to read
  */
 record TableInputs(TableColumns table, InferenceModel model, Map<String, String> roles, List<String> others) {
-    private static final Pattern IMAGE_NAME =
-            Pattern.compile("(?i)(img|image|photo|picture|screenshot)s?([_ ]?(path|file|file_?name)s?)?");
+    private static final Pattern IMAGE_NAME = Pattern.compile(
+            "(?i)(img|image|photo|picture|screenshot|video|audio)s?([_ ]?(path|file|file_?name|url)s?)?");
 
     /**
      * A table with one more column, a struct of the values that are read.
@@ -233,7 +233,7 @@ record TableInputs(TableColumns table, InferenceModel model, Map<String, String>
                     || IMAGE_NAME.matcher(field.name()).matches();
             if (isImage && !roles.containsValue(field.name())) {
                 throw RunException.input(
-                        "Cannot show column %s to the model (if it has images, rename it to image; otherwise drop it)",
+                        "Cannot show column %s to the model (if it has images or their paths, rename it to image; otherwise drop it)",
                         field.name());
             }
         }

@@ -36,7 +36,9 @@ record Roles(Schema schema, SortedMap<String, String> columns) {
     }
 
     boolean hasReply() {
-        return has(RowTask.COMPLETION) || has(RowTask.ANSWER);
+        return has(RowTask.COMPLETION)
+                || has(RowTask.ANSWER)
+                || schema.find(RowTask.CHOSEN).isPresent();
     }
 
     /** Returns the column of a role; empty if there is none. */

@@ -26,7 +26,9 @@ import org.waggle.executor.prompt.task.RowTask;
  */
 public record UnreadColumns(
         RowTask settings, boolean imitates, boolean readsImages, Predicate<String> isReadElsewhere) {
-    private static final Pattern MEDIA = Pattern.compile("(?i)(image|video|audio)s?");
+    private static final Pattern MEDIA = Pattern.compile("(?i)images?|(video|audio)s?([_ ]?(path|file)s?)?");
+    private static final Pattern PROMPT_PART =
+            Pattern.compile("(?i)query|question|problem|instruction|input|context|passage|choices|options");
     private static final Pattern SPLIT_FLAG = Pattern.compile(
             "(?i)(is|in)[_ ]?(train(ing)?|test|val(idation)?|eval|dev)([_ ]?set)?|(is[_ ]?)?h[eo]ld[_ ]?out");
 
@@ -84,22 +86,21 @@ public record UnreadColumns(
         }
         ColumnName name = ColumnName.of(column);
         // A nested field describes where its row is from.
-        if (!imitates || !column.equals(leaf(column))) {
+        if (!column.equals(leaf(column))) {
             return Optional.empty();
         }
         boolean isText = !name.isMetadata() && content.isUsual(content.phrases());
-        if (RowTask.isPlainText(settings.columns())) {
+        if (imitates && RowTask.isPlainText(settings.columns())) {
             return Optional.of(WarningKind.AMBIGUOUS_COLUMN.of(unreadReplies(column, content)))
                     .filter(any -> isText || isClassOfText(name, content));
         }
-        return Optional.of(WarningKind.REPEATED_PROMPTS.of(
-                        "nearly all rows share their prompt, and the model would not see column %s, such as %s (set task.columns, now %s%s)"
-                                .formatted(
-                                        Quote.of(column),
-                                        content.sample(),
-                                        roles(),
-                                        template(List.of(Map.entry(column, content))))))
-                .filter(any -> isText && sharePrompts);
+        String unseen = "the model would not see column %s, such as %s (set task.columns, now %s%s)"
+                .formatted(Quote.of(column), content.sample(), roles(), template(List.of(Map.entry(column, content))));
+        if (isText && sharePrompts) {
+            return Optional.of(WarningKind.REPEATED_PROMPTS.of("nearly all rows share their prompt, and " + unseen));
+        }
+        boolean isMissed = PROMPT_PART.matcher(column).matches() && content.isUsual(content.added());
+        return Optional.of(WarningKind.AMBIGUOUS_COLUMN.of(unseen)).filter(any -> isMissed);
     }
 
     private String unreadReplies(String column, ColumnContent content) {
