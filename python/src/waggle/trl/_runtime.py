@@ -78,6 +78,7 @@ REFUSED_ARGUMENTS = {
 
 # These stop other runs. TRL trains on despite them, and so does a script that is not strict.
 TRAINED_BY_TRL = (
+    "final-assistant-turn",
     "missing-stop-token",
     "no-update",
     "other-chat-template",

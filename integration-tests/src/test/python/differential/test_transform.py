@@ -108,7 +108,8 @@ def test_fit_trains_on_what_is_scored(
 ) -> None:
     cases = data.draw(tables(layout, with_nulls=False))
     rows = [case.row for case in cases]
-    keys = {"task.held-out": 0, "engine.lanes": 1}
+    # The question differs from the prompt, to show that it is not read.
+    keys = {"task.held-out": 0, "engine.lanes": 1, "warnings.allow": ["ambiguous-column"]}
     trainer = Sft(model=llama.ours, steps=1, batch_size=len(rows), learning_rate=1e-12, bf16=False, settings=keys)
 
     fitted = trainer.fit(rows, tmp_path_factory.mktemp("runs") / "run")

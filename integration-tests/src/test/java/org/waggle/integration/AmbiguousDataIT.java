@@ -131,12 +131,17 @@ class AmbiguousDataIT {
     }
 
     @Test
-    void inferenceDoesNotGuessWhatATextBesideAQuestionIs() {
+    void inferenceDoesNotGuessWhetherAColumnBelongsToThePrompt() {
         SparkSession spark = SharedSpark.session();
         Dataset<Row> table = spark.sql("SELECT 'Who?' question, 'It was Ann.' text");
         PolicyModel model = new PolicyModel().setSource(data.model().toString());
 
         assertThatThrownBy(() -> model.transform(table)).hasMessageContaining("rename it to context");
+        assertThatThrownBy(() -> model.transform(spark.sql("SELECT 'Who?' question, X'00' image")))
+                .hasMessageContaining("it reads no images");
+        assertThat(model.transform(spark.sql("SELECT 'Add.' instruction, '3' output, 'Add. 3' text"))
+                        .columns())
+                .contains("text");
         assertThat(model.transform(table.withColumnRenamed("text", "context")).columns())
                 .contains("context");
     }

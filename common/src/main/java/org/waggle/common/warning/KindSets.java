@@ -23,6 +23,7 @@ final class KindSets {
             WarningKind.UNREAD_IMAGES,
             WarningKind.AMBIGUOUS_COLUMN,
             WarningKind.MOST_ROWS_DROPPED,
+            WarningKind.FINAL_ASSISTANT_TURN,
             WarningKind.MANY_EMPTY_COMPLETIONS,
             WarningKind.REFERENCE_PROMPTS_DIFFER,
             WarningKind.MISSING_CAPTIONS,

@@ -63,7 +63,31 @@ record TableInputs(TableColumns table, InferenceModel model, Map<String, String>
      */
     static TableInputs of(TableColumns table, InferenceModel model, String input) {
         model.requireLanguageModel();
-        return inferred(table, model, input);
+        TableInputs inputs = inferred(table, model, input);
+        if (input.isEmpty() && model.columns().isEmpty()) {
+            inputs.requireWholePrompts();
+        }
+        return inputs;
+    }
+
+    /** Neither the user nor the model's training has named the columns, and their types alone must tell the prompt. */
+    private void requireWholePrompts() {
+        Optional<String> images = imageColumn(table, roles).filter(any -> !readsImages(model));
+        if (images.isPresent()) {
+            throw RunException.input(
+                    "Cannot show column %s to the model: it reads no images (use a supported vision-language model, or name the prompt's column to go without)",
+                    images.get());
+        }
+        // Beside Alpaca's output, a text was made from the other columns.
+        boolean mayBePassage = table.has(RowTask.TEXT)
+                && Stream.of(RowTask.PROMPT, RowTask.MESSAGES, "output").noneMatch(table::has);
+        for (String question : List.of("question", "instruction", "query")) {
+            if (mayBePassage && table.has(question)) {
+                throw RunException.input(
+                        "Cannot infer whether column text belongs to the prompt in column %s (if it does, rename it to context; otherwise name the prompt's column)",
+                        question);
+            }
+        }
     }
 
     /** As {@link #of}, but also for a reward model. */
@@ -72,7 +96,10 @@ record TableInputs(TableColumns table, InferenceModel model, Map<String, String>
             throw RunException.input(
                     "Cannot score a table with this model: it has several labels (choose one with: waggle reward '{type: model, model: …, label: …}')");
         }
-        return model.spec().isClassifier() ? inferred(table, model, input) : of(table, model, input);
+        if (!model.spec().isClassifier()) {
+            model.requireLanguageModel();
+        }
+        return inferred(table, model, input);
     }
 
     private static TableInputs inferred(TableColumns table, InferenceModel model, String input) {
@@ -233,7 +260,7 @@ record TableInputs(TableColumns table, InferenceModel model, Map<String, String>
                     || IMAGE_NAME.matcher(field.name()).matches();
             if (isImage && !roles.containsValue(field.name())) {
                 throw RunException.input(
-                        "Cannot show column %s to the model (if it has images or their paths, rename it to image; otherwise drop it)",
+                        "Cannot show column %s to the model (if it has images or the paths of image files, rename it to image; otherwise drop it)",
                         field.name());
             }
         }

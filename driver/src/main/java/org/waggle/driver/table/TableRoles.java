@@ -79,9 +79,6 @@ record TableRoles(TableColumns table) {
      */
     SortedMap<String, String> of(String input, Map<String, String> trained, boolean hasTemplate) {
         Optional<String> usual = prompt(trained).filter(table::has);
-        if (input.isEmpty() && usual.isEmpty()) {
-            requireOneText();
-        }
         SortedMap<String, String> roles = inferred(input.isEmpty() ? usual.orElse("") : input);
         String prompt = prompt(roles).orElseThrow();
         boolean isUsual = usual.filter(column -> table.areSame(column, prompt)).isPresent();
@@ -103,22 +100,6 @@ record TableRoles(TableColumns table) {
             roles.put(RowTask.TEXT, prompt);
         }
         return usable(roles, hasTemplate);
-    }
-
-    /**
-     * Only the rows show whether a text is a question's passage or was made from it, and inference reads none ahead.
-     */
-    private void requireOneText() {
-        for (String question : List.of("question", "instruction", "query")) {
-            if (table.has(RowTask.TEXT)
-                    && table.has(question)
-                    && !table.has(RowTask.PROMPT)
-                    && !table.has(RowTask.MESSAGES)) {
-                throw RunException.input(
-                        "Cannot infer whether column text belongs to the prompt in column %s (if it does, rename it to context; otherwise drop it)",
-                        question);
-            }
-        }
     }
 
     private SortedMap<String, String> usable(SortedMap<String, String> roles, boolean hasTemplate) {

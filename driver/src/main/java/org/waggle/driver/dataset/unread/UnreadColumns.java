@@ -99,7 +99,7 @@ public record UnreadColumns(
         if (isText && sharePrompts) {
             return Optional.of(WarningKind.REPEATED_PROMPTS.of("nearly all rows share their prompt, and " + unseen));
         }
-        boolean isMissed = PROMPT_PART.matcher(column).matches() && content.isUsual(content.added());
+        boolean isMissed = PROMPT_PART.matcher(column).matches() && content.isUsual(content.marks());
         return Optional.of(WarningKind.AMBIGUOUS_COLUMN.of(unseen)).filter(any -> isMissed);
     }
 
