@@ -17,14 +17,20 @@ final class MergedArguments {
     private MergedArguments() {}
 
     /**
-     * Removes, in place, the nulls in the parameters' schemas, and the null arguments that their tool does not take.
+     * Removes, in place, the nulls in the parameters' schemas, and then the null arguments that such a tool does not
+     * take.
      */
     static void separate(ObjectNode chat) {
         for (JsonNode tool : chat.path(Chats.TOOLS)) {
             JsonNode function = Chats.function(tool);
             JsonNode parameters = function.path("parameters");
             if (parameters.path("properties") instanceof ObjectNode properties) {
+                JsonNode stored = properties.deepCopy();
                 removeNulls(properties);
+                if (properties.equals(stored)) {
+                    // Arrow has not filled this schema, so the nulls in the tool's calls may be the user's own.
+                    continue;
+                }
                 for (ObjectNode call : OpenAiToolCalls.functions(chat)) {
                     if (call.path(OpenAiToolCalls.NAME).equals(function.path(OpenAiToolCalls.NAME))
                             && call.path(OpenAiToolCalls.ARGUMENTS) instanceof ObjectNode arguments) {
