@@ -106,9 +106,10 @@ def test_exports_read_images_in_transformers_and_peft(waggle, name, folder, tmp_
     with closing(ImageEngine(waggle, folder)) as engine:
         images, families = engine.show()
 
-    for out, options in (("merged", []), ("alone", ["--adapter-only"])):
+    note = "note: load the adapter with PEFT's AutoPeftModel, or its base with AutoModelForImageTextToText\n"
+    for out, options, said in (("merged", [], ""), ("alone", ["--adapter-only"], note)):
         code, _, hints = waggle.execute(["export", str(tmp_path / "adapter"), "--out", str(tmp_path / out), *options], b"")
-        assert (code, hints) == (0, "")
+        assert (code, hints) == (0, said)
 
     expected = scores(model, families[:2], images)
     for exported in (load(name, tmp_path / "merged"), PeftModel.from_pretrained(load(name, folder), tmp_path / "alone")):

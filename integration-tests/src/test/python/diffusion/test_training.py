@@ -148,8 +148,15 @@ def test_peft_and_diffusers_open_the_adapter_and_agree_with_its_export(name, pip
     waggle("export", tmp_path / "half", "--out", tmp_path / "kept", "--dtype", "base")
     assert json.loads((tmp_path / "kept/text_encoder/config.json").read_text())["dtype"] == "float16"
     for file in (tmp_path / "exported").glob("*/*.safetensors"):
-        rounded = {key: tensor.half() for key, tensor in load_file(file).items()}
-        torch.testing.assert_close(load_file(tmp_path / "kept" / file.parent.name / file.name), rounded, rtol=0, atol=0)
+        exact, kept = load_file(file), load_file(tmp_path / "kept" / file.parent.name / file.name)
+        assert kept.keys() == exact.keys()
+        for key, tensor in exact.items():
+            nearest = tensor.half()
+            # A merged matrix is rounded stochastically, so to the nearest value or to the one on the other side.
+            beyond = torch.nextafter(nearest, torch.where(tensor > nearest, torch.inf, -torch.inf).half())
+            is_merged = key.endswith((".to_q.weight", ".to_v.weight", ".to_out.0.weight")) and file.parent.name != "vae"
+            expected = torch.where(kept[key] == beyond, beyond, nearest) if is_merged else nearest
+            torch.testing.assert_close(kept[key], expected, rtol=0, atol=0)
 
 
 def test_python_reward_receives_the_images_of_the_outputs_table(pipelines, waggle, tmp_path):
