@@ -13,7 +13,7 @@ from pathlib import Path
 
 import pytest
 import waggle
-from waggle._fingerprints import mentions, shares_state
+from waggle._fingerprints import mentions, shares_results, shares_state
 from waggle.trl import GRPOConfig, GRPOTrainer, TrainerCallback
 
 BASE = str(Path(__file__).parents[2] / "driver/src/test/resources/reward-models/base")
@@ -210,6 +210,19 @@ def test_tools_get_one_worker_if_a_reward_reads_what_they_write(tmp_path):
     assert workers(lambda completions, **_: [0.0] * len(completions), "free") == "0"
 
 
+def test_a_reward_reads_what_an_earlier_one_wrote(tmp_path):
+    verdicts = {}
+
+    def writes(completions, **_):
+        verdicts.update(dict.fromkeys(completions, 2.0))
+        return [0.0] * len(completions)
+
+    def reads(completions, **_):
+        return [verdicts.get(completion, 0.0) for completion in completions]
+
+    assert set(rewards_of(fit(tmp_path, [writes, reads]))) == {2}
+
+
 def test_a_reward_is_tied_to_tools_by_what_they_share():
     calls, own, count = [], [], 0
 
@@ -221,5 +234,7 @@ def test_a_reward_is_tied_to_tools_by_what_they_share():
     assert shares_state(lambda completions: calls, [tool])
     assert shares_state(lambda completions: [count], [tool])
     assert not shares_state(lambda completions: own.append(re.escape("")), [tool])
+    prices = {"tea": 3}
+    assert not shares_results(lambda completions: prices, [lambda completions: prices])
     assert mentions(lambda **keys: keys["environments"], "environments")
     assert not mentions(lambda completions, **keys: own, "environments")

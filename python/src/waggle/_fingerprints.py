@@ -14,7 +14,8 @@ import hashlib
 import re
 import sys
 import sysconfig
-from collections.abc import Iterator, Sequence
+from collections import deque
+from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path, PurePath
 from types import CodeType, FunctionType, MethodType, ModuleType, SimpleNamespace
 from typing import Any, TypedDict
@@ -60,10 +61,19 @@ def mentions(function: Any, word: str) -> bool:
 
 def shares_state(function: Any, others: Sequence[Any]) -> bool:
     """Returns whether a function uses an object that may change, or a variable that is assigned, together with other code."""
+    return _shares(function, others, _may_change)
+
+
+def shares_results(function: Any, others: Sequence[Any]) -> bool:
+    """As `shares_state`, but counts only the objects that are surely there to be filled: empty collections."""
+    return _shares(function, others, lambda value: isinstance(value, list | dict | set | deque) and not value)
+
+
+def _shares(function: Any, others: Sequence[Any], counts: Callable[[Any], bool]) -> bool:
     if not others:
         return False
     own, theirs = _walked(function), _walked(list(others))
-    objects = {id(value) for value in own.values() if _may_change(value)}
+    objects = {id(value) for value in own.values() if counts(value)}
     is_assigned = own.loaded & theirs.assigned or own.assigned & theirs.loaded
     return bool(is_assigned) or any(id(value) in objects for value in theirs.values())
 

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
+from dataclasses import replace
 from typing import Any
 
 from pyspark.sql import SparkSession
 
 from waggle._environments import Environment
-from waggle._fingerprints import shares_state
+from waggle._fingerprints import shares_results, shares_state
 from waggle._functions import Bundle
 from waggle._keys import Spelling, as_json, common_override
 from waggle._messages import KEYWORD
@@ -86,12 +87,16 @@ def _with_step_size(params: Mapping[str, Any], method_defaults: Callable[[], dic
 
 def _entries(reward: Any, environment: Environment, placement: Placement) -> tuple[dict[str, Any], Any]:
     """Returns the recipe's rewards and environment. With one file, they run in one process, as they do in TRL."""
+    own = list(functions(reward).values())
+    # Only the script calls them in their order, and with one copy of their variables.
+    if any(shares_results(function, own[:index]) for index, function in enumerate(own)):
+        placement = replace(placement, prefers_script=True)
     if not environment.has_code:
         return channels(reward, placement.folder, placement), environment.environment
     code = Bundle()
     entry, rewards = environment.entry(code), channels(reward, code, placement)
     # Each worker has its own variables, and rewards run in the first.
-    if any(shares_state(function, environment.tools or ()) for function in functions(reward).values()):
+    if any(shares_state(function, environment.tools or ()) for function in own):
         entry.setdefault("workers", 1)
     shared = {"file": code.write(placement.folder)} | {key: value for key, value in entry.items() if key == "executable"}
     return {name: shared | keys if _type(keys) == "trl" else keys for name, keys in rewards.items()}, entry | shared
