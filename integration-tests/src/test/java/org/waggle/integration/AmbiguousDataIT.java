@@ -7,6 +7,7 @@ import static org.waggle.integration.DataPreview.GRPO;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
@@ -144,6 +145,27 @@ class AmbiguousDataIT {
                 .contains("text");
         assertThat(model.transform(table.withColumnRenamed("text", "context")).columns())
                 .contains("context");
+    }
+
+    @Test
+    void anEvaluationStopsWhereARunWould() throws IOException {
+        rows(
+                "a.jsonl",
+                "{'prompt':[{'role':'user','content':'Who is #?'}],'context':'It is agent 9# of old.','answer':'#'}");
+        String[] command = {
+            "evaluate",
+            data.model().toString(),
+            "--task=" + folder.resolve("a.jsonl"),
+            "--reward=exact-match",
+            "--max-tokens=2"
+        };
+
+        assertThat(Waggle.run(command).err())
+                .contains("would not see column context", "warnings.allow=[ambiguous-column]");
+        Waggle.Outcome allowed =
+                Waggle.run(Stream.concat(Stream.of(command), Stream.of("--set=warnings.allow=[ambiguous-column]"))
+                        .toArray(String[]::new));
+        assertThat(allowed.code()).as(allowed.err()).isZero();
     }
 
     @Test

@@ -64,13 +64,14 @@ record TableInputs(TableColumns table, InferenceModel model, Map<String, String>
     static TableInputs of(TableColumns table, InferenceModel model, String input) {
         model.requireLanguageModel();
         TableInputs inputs = inferred(table, model, input);
-        if (input.isEmpty() && model.columns().isEmpty()) {
+        if (input.isEmpty()
+                && TableRoles.prompt(model.columns()).filter(table::has).isEmpty()) {
             inputs.requireWholePrompts();
         }
         return inputs;
     }
 
-    /** Neither the user nor the model's training has named the columns, and their types alone must tell the prompt. */
+    /** Neither the user nor the model's training has named the prompt's column, so types alone must tell the prompt. */
     private void requireWholePrompts() {
         Optional<String> images = imageColumn(table, roles).filter(any -> !readsImages(model));
         if (images.isPresent()) {

@@ -146,7 +146,7 @@ public final class EvaluateCommand implements Runnable {
         Evaluation.Subject subject = new Evaluation.Subject(model, choice.checkpoint(), loss);
         Evaluation.Inputs inputs = Evaluation.Inputs.of(read, spark.storage(), data(source, folders, read), own);
         // A run has reported on its own data when it began.
-        Log log = inputs.data().isPresent() ? Evaluation.progress() : System.err::println;
+        Log log = inputs.data().isPresent() ? Evaluation.progress() : new DataLog(read.warnings());
         SortedMap<String, Measurement> measured =
                 Evaluation.run(lazy.context(), inputs, subject, log, StopSignal.never());
         if (measured.isEmpty() && read.evaluators().isEmpty()) {
@@ -251,7 +251,12 @@ public final class EvaluateCommand implements Runnable {
         Model model = choice.readFor(inputs.recipe(), spark.storage(), source);
         Evaluation.Subject subject = new Evaluation.Subject(model, 0, Optional.empty());
         SortedMap<String, Measurement> measured = new TreeMap<>();
-        Evaluation.run(lazy.context(), inputs, subject, System.err::println, StopSignal.never())
+        Evaluation.run(
+                        lazy.context(),
+                        inputs,
+                        subject,
+                        new DataLog(inputs.recipe().warnings()),
+                        StopSignal.never())
                 .forEach((name, value) -> measured.put(name.substring(FlagRecipe.EVALUATOR.length() + 1), value));
         print(measured);
     }
