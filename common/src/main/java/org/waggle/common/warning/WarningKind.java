@@ -53,7 +53,7 @@ public enum WarningKind {
     FINAL_ASSISTANT_TURN(
             "An RL prompt ends in an assistant message, which is left out. To continue it instead, set the template variable `continue_final_message`."),
     NULL_TOOL_ARGUMENTS(
-            "Tool calls are trained with null arguments, which Arrow may have filled in from other rows. Outside `waggle.trl`, they are dropped if it has filled the tool's schema too. Remove the others, or give the column the feature `Json()`."),
+            "Tool calls are trained with null arguments, which Arrow may have filled in from other rows. Outside `waggle.trl`, they are dropped if the tool has no such parameter, or if Arrow has filled its schema too. Remove the others, or give the column the feature `Json()`."),
     STRUCT_TOOL_ARGUMENTS(
             "A table stores the arguments of all tool calls as one struct, which fixes their order and number types. Store the arguments as JSON text."),
     INVALID_ROWS_TRAINED(

@@ -3,6 +3,7 @@ package org.waggle.executor.prompt;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.storage.Json;
 
@@ -16,10 +17,7 @@ final class MergedArguments {
 
     private MergedArguments() {}
 
-    /**
-     * Removes, in place, the nulls in the parameters' schemas, and then the null arguments that such a tool does not
-     * take.
-     */
+    /** Removes, in place, the nulls in the parameters' schemas, and the null arguments that belong to other calls. */
     static void separate(ObjectNode chat) {
         for (JsonNode tool : chat.path(Chats.TOOLS)) {
             JsonNode function = Chats.function(tool);
@@ -27,17 +25,16 @@ final class MergedArguments {
             if (parameters.path("properties") instanceof ObjectNode properties) {
                 JsonNode stored = properties.deepCopy();
                 removeNulls(properties);
-                if (properties.equals(stored)) {
-                    // Arrow has not filled this schema, so the nulls in the tool's calls may be the user's own.
-                    continue;
-                }
+                // Unless Arrow has filled the schema too, a null for one of its parameters may be the user's own.
+                boolean isFilled = !properties.equals(stored);
+                Predicate<String> isForeign = name -> isFilled ? !takesNull(parameters, name) : !properties.has(name);
                 for (ObjectNode call : OpenAiToolCalls.functions(chat)) {
                     if (call.path(OpenAiToolCalls.NAME).equals(function.path(OpenAiToolCalls.NAME))
                             && call.path(OpenAiToolCalls.ARGUMENTS) instanceof ObjectNode arguments) {
                         arguments
                                 .properties()
-                                .removeIf(argument ->
-                                        argument.getValue().isNull() && !takesNull(parameters, argument.getKey()));
+                                .removeIf(
+                                        argument -> argument.getValue().isNull() && isForeign.test(argument.getKey()));
                     }
                 }
             }
