@@ -91,6 +91,7 @@ class AmbiguousDataIT {
         'solution':'By rule 99.','final_answer':'3'             | ground truth: 3
         'tools':[{'name':'add','parameters':{}}],'answer':'3'   | tools (prompt_tools)
         'context':'A list.','instruction':'Count them.'         | Count them.
+        'documents':['There are nine.','Or ten.']               | There are nine.
         'option_a':'Few','option_b':'Some','option_c':'Many'    | C. Many
         """)
     void whatBelongsToAQuestionIsRead(String columns, String expected) throws IOException {

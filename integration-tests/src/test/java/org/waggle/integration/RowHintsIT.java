@@ -138,7 +138,9 @@ class RowHintsIT {
                 .hasMessageContainingAll("column 'answer' is a list", "task.columns.completion=answer.0");
         assertThat(shown(task, "sft", "task.columns={prompt: question, answer: answer}"))
                 .contains("read as one text: column 'answer'");
-        assertThat(shown(file("b.jsonl", "{'instruction':'Hi','output':['Ho','No']}"), "sft"))
+        String replies = file("b.jsonl", "{'instruction':'Hi','output':['Ho','No']}");
+        assertThatThrownBy(() -> shown(replies, "sft")).hasMessageContaining("task.columns.completion=output.0");
+        assertThat(shown(replies, "sft", "task.columns={prompt: instruction, completion: output}"))
                 .contains("hint: lists or objects that are read as one text: column 'output'");
     }
 
@@ -309,6 +311,13 @@ class RowHintsIT {
 
         assertThat(shown(task, "sft")).contains("{\"a\": 1, \"d\": null}", "null arguments, such as 'd'");
         assertThat(shown(task, "sft", "task.preprocessing=trl")).contains("\"b\": null, \"c\": null");
+        String unfilled = tools.replace(",'enum':null", "").replace("'c':null,", "");
+        assertThat(shown(
+                        file(
+                                "b.jsonl",
+                                unfilled + CHAT.replace("'content':'No'", call).substring(1)),
+                        "sft"))
+                .contains("{\"a\": 1, \"b\": null, \"d\": null}");
     }
 
     @Test

@@ -17,9 +17,11 @@ record Dolly() implements DatasetFormat {
                     "context",
                     "contexts",
                     "passage",
+                    "passages",
                     "article",
                     "paragraph",
                     "document",
+                    "documents",
                     "story",
                     "premise",
                     "history");

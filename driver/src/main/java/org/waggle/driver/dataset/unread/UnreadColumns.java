@@ -27,8 +27,8 @@ import org.waggle.executor.prompt.task.RowTask;
 public record UnreadColumns(
         RowTask settings, boolean imitates, boolean readsImages, Predicate<String> isReadElsewhere) {
     private static final Pattern MEDIA = Pattern.compile("(?i)images?|(video|audio)s?([_ ]?(path|file)s?)?");
-    private static final Pattern PROMPT_PART =
-            Pattern.compile("(?i)query|question|problem|instruction|input|context|passage|choices|options");
+    private static final Pattern PROMPT_PART = Pattern.compile(
+            "(?i)query|question|problem|instruction|input|context|passage|choices|options|table|schema");
     private static final Pattern SPLIT_FLAG = Pattern.compile(
             "(?i)(is|in)[_ ]?(train(ing)?|test|val(idation)?|eval|dev)([_ ]?set)?|(is[_ ]?)?h[eo]ld[_ ]?out");
 

@@ -11,6 +11,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.waggle.common.data.Problem;
 import org.waggle.common.spi.Reward;
+import org.waggle.common.storage.CellJson;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.ColumnPath;
 import org.waggle.driver.dataset.schema.RowValues;
@@ -45,6 +46,9 @@ public record RequiredColumnsCheck(RowTask settings, RequiredColumns required) i
                 && !required.consumers().openEpisodes()
                 && !problem.extra().containsKey(RowTask.COMPLETION)) {
             checkAnswer(row, problem);
+        }
+        if (!heldOut && required.reply()) {
+            requireOneCompletion(row);
         }
         if (!heldOut && required.label()) {
             checkLabel(row, problem, RowTask.LABEL, Labels::parse);
@@ -125,6 +129,25 @@ public record RequiredColumnsCheck(RowTask settings, RequiredColumns required) i
             throw new MissingRole(
                     "column '%s' is a list, which may hold accepted answers or be the reply itself (to train on its"
                             + " first item, use %s; to train on the list as JSON, leave out the completion)",
+                    column, ColumnHints.options(first));
+        }
+    }
+
+    /** Texts without labels may be alternatives, or the steps of one reply. */
+    private void requireOneCompletion(JsonNode row) throws BadRow {
+        String column = settings.columns().get(RowTask.COMPLETION);
+        if (column == null || !settings.hasDetectedColumns() || settings.hasLabels()) {
+            return;
+        }
+        JsonNode value = ColumnPath.value(row, column);
+        if (value.isArray()
+                && value.size() > 1
+                && CellJson.parsed(value.path(0)).isTextual()) {
+            Map<String, String> first = new TreeMap<>(settings.columns());
+            first.put(RowTask.COMPLETION, column + ".0");
+            throw new MissingRole(
+                    "column '%s' is a list, which may hold alternatives or the steps of one reply (to train on its"
+                            + " first item, use %s; to join the items, leave out the .0)",
                     column, ColumnHints.options(first));
         }
     }
