@@ -139,6 +139,8 @@ class AmbiguousDataIT {
         PolicyModel model = new PolicyModel().setSource(data.model().toString());
 
         assertThatThrownBy(() -> model.transform(table)).hasMessageContaining("rename it to context");
+        assertThatThrownBy(() -> model.transform(spark.sql("SELECT 'Who?' question, 'users(id)' schema")))
+                .hasMessageContaining("whether column schema belongs to the prompt");
         assertThatThrownBy(() -> model.transform(spark.sql("SELECT 'Who?' question, X'00' image")))
                 .hasMessageContaining("it reads no images");
         assertThat(model.transform(spark.sql("SELECT 'Add.' instruction, '3' output, 'Add. 3' text"))
@@ -167,6 +169,14 @@ class AmbiguousDataIT {
                 Waggle.run(Stream.concat(Stream.of(command), Stream.of("--set=warnings.allow=[ambiguous-column]"))
                         .toArray(String[]::new));
         assertThat(allowed.code()).as(allowed.err()).isZero();
+    }
+
+    @Test
+    void anAnswerWithAliasesIsTrainedAsItsValueAndJudgedByAll() throws IOException {
+        String task = rows("a.jsonl", "{'question':'Who is #?','answer':{'value':'Ann','aliases':['Annie','Ann']}}");
+
+        assertThat(data.shown(task, "sft")).contains("[[Ann<|im_end|>]]");
+        assertThat(data.shown(task, GRPO, "rewards.r=exact-match")).contains("ground truth: [\"Annie\"");
     }
 
     @Test

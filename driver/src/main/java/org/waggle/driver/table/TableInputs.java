@@ -79,6 +79,13 @@ record TableInputs(TableColumns table, InferenceModel model, Map<String, String>
                     "Cannot show column %s to the model: it reads no images (use a supported vision-language model, or name the prompt's column to go without)",
                     images.get());
         }
+        for (String part : List.of("context", "passage", "body", "table", "schema")) {
+            if (table.has(part) && roles.values().stream().noneMatch(column -> table.areSame(column, part))) {
+                throw RunException.input(
+                        "Cannot infer whether column %s belongs to the prompt (if it does, join it to that; otherwise name the prompt's column)",
+                        part);
+            }
+        }
         // Beside Alpaca's output, a text was made from the other columns.
         boolean mayBePassage = table.has(RowTask.TEXT)
                 && Stream.of(RowTask.PROMPT, RowTask.MESSAGES, "output").noneMatch(table::has);

@@ -21,9 +21,13 @@ final class CommonColumns {
     /** All of these answers are accepted, and SFT trains on the first. */
     static final String SQUAD_ANSWERS = "answers.text";
 
+    /** TriviaQA's accepted answers, beside the usual one in {@code answer.value}. */
+    private static final String TRIVIA_ANSWERS = "answer.aliases";
+
     static final List<String> ANSWERS = List.of(
             "reward_model.ground_truth",
             "reward_spec.ground_truth",
+            TRIVIA_ANSWERS,
             "answer",
             "ground_truth",
             "target",
@@ -39,6 +43,9 @@ final class CommonColumns {
         roles.assign(RowTask.COMPLETION, "completion", "response", "output");
         if (roles.isIn(RowTask.ANSWER, SQUAD_ANSWERS)) {
             roles.assign(RowTask.COMPLETION, SQUAD_ANSWERS + ".0");
+        }
+        if (roles.isIn(RowTask.ANSWER, TRIVIA_ANSWERS)) {
+            roles.assign(RowTask.COMPLETION, "answer.value");
         }
         roles.assign(RowTask.SYSTEM, "system", "system_prompt", "system_message", REQUEST + "instructions");
         roles.assign(
