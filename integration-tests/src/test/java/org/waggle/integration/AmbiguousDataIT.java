@@ -1,5 +1,10 @@
 package org.waggle.integration;
 
+import java.nio.file.Files;
+import org.apache.commons.io.FileUtils;
+import java.util.Map;
+import org.waggle.common.recipe.resolve.StoredPrompts;
+import org.waggle.executor.model.SavedSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.waggle.integration.DataPreview.GRPO;
@@ -138,7 +143,7 @@ class AmbiguousDataIT {
         Dataset<Row> table = spark.sql("SELECT 'Who?' question, 'It was Ann.' text");
         PolicyModel model = new PolicyModel().setSource(data.model().toString());
 
-        assertThatThrownBy(() -> model.transform(table)).hasMessageContaining("rename it to context");
+        assertThatThrownBy(() -> model.transform(table)).hasMessageContaining("such as \"{text} {question}\"");
         assertThatThrownBy(() -> model.transform(spark.sql("SELECT 'Who?' question, 'users(id)' schema")))
                 .hasMessageContaining("whether column schema belongs to the prompt");
         assertThatThrownBy(() -> model.transform(spark.sql("SELECT 'Who?' question, X'00' image")))
@@ -148,6 +153,66 @@ class AmbiguousDataIT {
                 .contains("text");
         assertThat(model.transform(table.withColumnRenamed("text", "context")).columns())
                 .contains("context");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+        'review':'The soup came cold on day 9#.'               | grpo | would not see column review
+        'title':'A long tale of the 9# cats who went to sea'   | sft  | would not see column title
+        'candidates':['Oslo9#','Rome']                         | sft  | would not see column candidates
+        'facts':{'sentences':['Ann has 9# pens.']}             | grpo | would not see column facts.sentences
+        'search_query':'cats9#'                                | grpo | would not see column search_query
+        'task_instruction':'Answer in one word.'               | grpo | would not see column task_instruction
+        'rationale':'Count them, and get 9#.'                  | sft  | would not learn to write column rationale
+        'rationale':'Count them, and get 9#.'                  | grpo |
+        'long_answer':'There are 9# of them in all.'           | grpo |
+        'category':'Arts and crafts 9#','region':'North9#'     | sft  |
+        'extra_info':{'origin':'Taken from book 9# of old.'}   | grpo |
+        'licence_text':'Free for all to use as they like.'     | sft  |
+        """)
+    void aRunStopsAtAnyTextThatMayBelongToItsExamples(String columns, String method, String refusal) throws IOException {
+        String task = rows("a.jsonl", "{'question':'How many are #?','answer':'#',%s}".formatted(columns));
+
+        data.shown(task, method.equals("grpo") ? GRPO : method);
+
+        if (refusal == null) {
+            assertThat(data.refusals()).isEmpty();
+        } else {
+            assertThat(data.refusals()).singleElement().asString().contains(refusal);
+        }
+    }
+
+    @Test
+    void inferenceJudgesAColumnByItsValuesAsTrainingDoes() {
+        Dataset<Row> table = SharedSpark.session()
+                .sql("SELECT concat('Is it good? ', id) question, concat('North', id) region,"
+                        + " concat('The soup came cold on day ', id) review FROM range(3)");
+        PolicyModel model = new PolicyModel().setSource(data.model().toString());
+
+        assertThatThrownBy(() -> model.transform(table)).hasMessageContaining("whether column review belongs");
+        assertThat(model.transform(table.drop("review")).columns()).contains("region");
+        assertThat(model.transform(table.withColumn("question", table.col("review"))).columns())
+                .contains("review");
+        assertThat(model.transform(table.withColumn("review_reason", table.col("region"))).columns())
+                .contains("review");
+        assertThat(model.setInputCol("{review} {question}").transform(table).columns())
+                .contains("review");
+        assertThat(model.setInputCol("question").transform(table).columns()).contains("review");
+    }
+
+    @Test
+    void aTrainedModelStopsAtAPartOfThePromptThatItsTrainingLacked() throws IOException {
+        Path trained = folder.resolve("trained");
+        FileUtils.copyDirectory(data.model().toFile(), trained.toFile());
+        Files.writeString(
+                trained.resolve(SavedSettings.COLUMNS_FILE),
+                StoredPrompts.writeColumns(Map.of("prompt", "instruction", "completion", "output")));
+        Dataset<Row> table = SharedSpark.session().sql("SELECT 'Translate.' instruction, 'Good day' input");
+        PolicyModel model = new PolicyModel().setSource(trained.toString());
+
+        assertThatThrownBy(() -> model.transform(table))
+                .hasMessageContaining("whether column input belongs to the prompt: the model was trained without it");
+        assertThat(model.setInputCol("instruction").transform(table).columns()).contains("input");
     }
 
     @Test

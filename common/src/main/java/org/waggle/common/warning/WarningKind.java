@@ -11,11 +11,11 @@ import org.waggle.common.storage.JarText;
 public enum WarningKind {
     // Data
     UNREAD_COLUMNS(
-            "Columns or nested fields that are not read hold text, lists, or values that tell rows apart, such as a weight. Give one a role in `task.columns`, join several with a template such as `prompt: \"{body} {question}\"`, or select rows with SQL. Setting `task.columns` confirms that the others are not needed. In a `waggle.trl` script, move the value into the prompt with `dataset.map`, or remove the column."),
+            "Columns or nested fields that are not read hold further replies, metadata, or short values that tell rows apart, such as a weight. Text that may belong to the prompt is an `ambiguous-column`. Give one a role in `task.columns`, join several with a template such as `prompt: \"{body} {question}\"`, or select rows with SQL. Setting `task.columns` confirms that the others are not needed. In a `waggle.trl` script, move the value into the prompt with `dataset.map`, or remove the column."),
     UNREAD_IMAGES(
             "The data have a column of images, video or audio that has no role, so the model answers without seeing them. For a model that reads images, add `prompt_images: COLUMN` to `task.columns`; for another, set `task.columns` to confirm that they are not needed. Web addresses are not downloaded, so store the files or their paths."),
     AMBIGUOUS_COLUMN(
-            "A column without a role seems to hold a part of the prompt, the classes or replies of the texts that SFT would learn to write, or the marks of test rows that would be trained on. Name the columns to read in `task.columns`, or rename a column of marks to `split`."),
+            "A column without a role has text that may belong to the prompt, reasoning that SFT would not learn, the classes or replies of the texts that SFT would learn to write, or the marks of test rows that would be trained on. Name the columns to read in `task.columns`, or rename a column of marks to `split`."),
     UNREAD_MESSAGE_KEYS(
             "A key of a message, a content part or a template variable changes neither the tokens nor the loss mask. Move text into `content` and calls into `tool_calls`, mask a turn with `weight: 0`, or use a chat template that reads the key."),
     UNKNOWN_ROLES(
@@ -123,7 +123,7 @@ public enum WarningKind {
     PROMPT_COLUMNS_ADDED(
             "Batch inference adds columns such as a context to the prompts, as training on this table would. Drop or rename a column to leave it out."),
     PROMPT_COLUMNS_OMITTED(
-            "Batch inference leaves a column out of the prompts, because the model was trained without it. Join it to the prompt's column to include it."),
+            "You have named the prompt's column for batch inference, so another one is left out, which the model was trained without. Join it to the prompt's column to include it."),
 
     // Rewards and training
     CONSTANT_REWARD(

@@ -31,7 +31,7 @@ record CompletionColumn(TableInputs inputs, String path) {
                     .toArray(StructField[]::new);
             TableInputs others =
                     TableInputs.forScoring(new TableColumns(new StructType(rest), table.conf()), model, input);
-            inputs = new TableInputs(table, model, others.roles(), others.others());
+            inputs = new TableInputs(table, model, others.roles(), others.others(), others.isNamed());
         }
         String path = inputs.roles().values().stream()
                 .filter(name -> table.areSame(name, column.path()))

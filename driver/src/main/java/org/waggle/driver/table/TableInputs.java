@@ -43,11 +43,9 @@ import org.waggle.executor.rollout.inference.InferenceModel;
  *
  * @param roles the column name for each role, such as the prompt or the ground truth
  * @param others additional columns to read
+ * @param isNamed whether the user has named the prompt's column
  */
-record TableInputs(TableColumns table, InferenceModel model, Map<String, String> roles, List<String> others) {
-    private static final Pattern IMAGE_NAME = Pattern.compile(
-            "(?i)(img|image|photo|picture|screenshot|video|audio)s?([_ ]?(path|file|file_?name|url)s?)?");
-
+record TableInputs(TableColumns table, InferenceModel model, Map<String, String> roles, List<String> others, boolean isNamed) {
     /**
      * A table with one more column, a struct of the values that are read.
      *
@@ -63,39 +61,7 @@ record TableInputs(TableColumns table, InferenceModel model, Map<String, String>
      */
     static TableInputs of(TableColumns table, InferenceModel model, String input) {
         model.requireLanguageModel();
-        TableInputs inputs = inferred(table, model, input);
-        if (input.isEmpty()
-                && TableRoles.prompt(model.columns()).filter(table::has).isEmpty()) {
-            inputs.requireWholePrompts();
-        }
-        return inputs;
-    }
-
-    /** Neither the user nor the model's training has named the prompt's column, so types alone must tell the prompt. */
-    private void requireWholePrompts() {
-        Optional<String> images = imageColumn(table, roles).filter(any -> !readsImages(model));
-        if (images.isPresent()) {
-            throw RunException.input(
-                    "Cannot show column %s to the model: it reads no images (use a supported vision-language model, or name the prompt's column to go without)",
-                    images.get());
-        }
-        for (String part : List.of("context", "passage", "body", "table", "schema")) {
-            if (table.has(part) && roles.values().stream().noneMatch(column -> table.areSame(column, part))) {
-                throw RunException.input(
-                        "Cannot infer whether column %s belongs to the prompt (if it does, join it to that; otherwise name the prompt's column)",
-                        part);
-            }
-        }
-        // Beside Alpaca's output, a text was made from the other columns.
-        boolean mayBePassage = table.has(RowTask.TEXT)
-                && Stream.of(RowTask.PROMPT, RowTask.MESSAGES, "output").noneMatch(table::has);
-        for (String question : List.of("question", "instruction", "query")) {
-            if (mayBePassage && table.has(question)) {
-                throw RunException.input(
-                        "Cannot infer whether column text belongs to the prompt in column %s (if it does, rename it to context; otherwise name the prompt's column)",
-                        question);
-            }
-        }
+        return inferred(table, model, input);
     }
 
     /** As {@link #of}, but also for a reward model. */
@@ -127,15 +93,15 @@ record TableInputs(TableColumns table, InferenceModel model, Map<String, String>
                             + " model, or a column of texts)",
                     messages);
         }
-        return new TableInputs(table, model, roles, List.of());
+        return new TableInputs(table, model, roles, List.of(), !input.isEmpty());
     }
 
-    private static boolean readsImages(InferenceModel model) {
+    static boolean readsImages(InferenceModel model) {
         return TokenizerCache.prompts(model.spec()).readsImages();
     }
 
     /** Returns the table's column of images, unless that holds the prompts, or the role has a column already. */
-    private static Optional<String> imageColumn(TableColumns table, Map<String, String> roles) {
+    static Optional<String> imageColumn(TableColumns table, Map<String, String> roles) {
         return TableSchemaInference.promptImageColumn(table.schema())
                 .filter(column -> !roles.containsKey(RowTask.IMAGES))
                 .filter(column -> roles.entrySet().stream()
@@ -155,7 +121,7 @@ record TableInputs(TableColumns table, InferenceModel model, Map<String, String>
                         table,
                         model,
                         roles,
-                        Stream.concat(others.stream(), Stream.of(column)).toList());
+                        Stream.concat(others.stream(), Stream.of(column)).toList(), isNamed);
     }
 
     /**
@@ -165,7 +131,7 @@ record TableInputs(TableColumns table, InferenceModel model, Map<String, String>
     TableInputs ofPrompts() {
         Map<String, String> kept = InferenceRows.promptInputs(roles);
         roles.keySet().stream().filter(TableRoles::isPrompt).forEach(role -> kept.put(role, roles.get(role)));
-        return new TableInputs(table, model, kept, others);
+        return new TableInputs(table, model, kept, others, isNamed);
     }
 
     /**
@@ -185,110 +151,6 @@ record TableInputs(TableColumns table, InferenceModel model, Map<String, String>
                 ? new PromptRecipe.Plain()
                 : model.spec().prompts();
         return TableRoles.rows(roles, hasTemplate(model), prefills);
-    }
-
-    /**
-     * Validates that the table has the columns that training added to the prompts. Another prompt column than that of
-     * training may hold their text, and a conversation also its images.
-     */
-    void requireTrainedParts() {
-        boolean isUsual = TableRoles.prompt(model.columns())
-                .filter(column -> table.areSame(column, prompt()))
-                .isPresent();
-        boolean isText = table.find(prompt())
-                .filter(column -> column.type() instanceof StringType)
-                .isPresent();
-        boolean needsTexts = isUsual && isText && !isBareInstruction();
-        boolean needsImages = (isUsual || isText) && readsImages(model);
-        List<String> missing = model.columns().entrySet().stream()
-                .filter(role -> role.getKey().equals(RowTask.IMAGES)
-                        ? needsImages
-                        : needsTexts && RowTask.extendsText(role.getKey()))
-                .filter(role -> !roles.containsKey(role.getKey()) && !table.has(role.getValue()))
-                .map(Map.Entry::getValue)
-                .toList();
-        if (!missing.isEmpty()) {
-            throw RunException.input(
-                    "Missing value: the column %s (it was part of the model's prompts in training, and the table has"
-                            + " %s; rename a column, or add it with empty strings if the prompts are complete)",
-                    String.join(", ", missing), String.join(", ", table.schema().fieldNames()));
-        }
-    }
-
-    /** Alpaca's input and Dolly's context are optional, so they may be absent if no other column could hold them. */
-    private boolean isBareInstruction() {
-        return prompt().equalsIgnoreCase("instruction")
-                && Stream.of(table.schema().fields())
-                        .filter(field -> field.dataType() instanceof StringType)
-                        .allMatch(field -> Stream.of(model.columns().values(), roles.values(), others)
-                                .flatMap(Collection::stream)
-                                .anyMatch(known -> table.areSame(known, field.name())));
-    }
-
-    /**
-     * Prints hints that name the columns added to the prompts automatically, and the columns left out although training
-     * on this table would add them.
-     */
-    void printHints() {
-        imageHint().map(WarningKind.PROMPT_COLUMNS_OMITTED::of).ifPresent(InferenceHints::print);
-        List<String> added = extending(roles).stream()
-                .filter(column -> model.columns().values().stream().noneMatch(known -> table.areSame(known, column)))
-                .toList();
-        if (!added.isEmpty()) {
-            InferenceHints.print(WarningKind.PROMPT_COLUMNS_ADDED.of(
-                    "the prompts include %s, as in training on this table (drop or rename a column to omit it)"
-                            .formatted(String.join(", ", added))));
-        }
-        if (model.columns().isEmpty() || prompt().isEmpty()) {
-            return;
-        }
-        List<String> omitted = extending(new TableRoles(table).inferred(prompt())).stream()
-                .filter(column -> Stream.concat(roles.values().stream(), others.stream())
-                        .noneMatch(read -> table.areSame(read, column)))
-                .toList();
-        if (!omitted.isEmpty()) {
-            InferenceHints.print(WarningKind.PROMPT_COLUMNS_OMITTED.of(
-                    "the prompts omit %s, which the model was not trained with (join it to %s to include it)"
-                            .formatted(String.join(", ", omitted), prompt())));
-        }
-    }
-
-    private Optional<String> imageHint() {
-        if (!readsImages(model)) {
-            return imageColumn(table, roles)
-                    .map(
-                            "the prompts omit %s, because the model reads no images (use a supported vision-language model)"
-                                    ::formatted);
-        }
-        if (roles.containsKey(RowTask.IMAGES)) {
-            return Optional.empty();
-        }
-        for (StructField field : table.schema().fields()) {
-            boolean isImage = hasBytes(field.dataType())
-                    || IMAGE_NAME.matcher(field.name()).matches();
-            if (isImage && !roles.containsValue(field.name())) {
-                throw RunException.input(
-                        "Cannot show column %s to the model (if it has images or the paths of image files, rename it to image; otherwise drop it)",
-                        field.name());
-            }
-        }
-        return Optional.ofNullable(model.columns().get(RowTask.IMAGES))
-                .map("the table lacks the column %s, whose images the model was trained with"::formatted);
-    }
-
-    private static boolean hasBytes(DataType type) {
-        return type instanceof BinaryType
-                || (type instanceof ArrayType list && hasBytes(list.elementType()))
-                || (type instanceof StructType struct
-                        && Stream.of(struct.fields()).anyMatch(field -> hasBytes(field.dataType())));
-    }
-
-    private static List<String> extending(Map<String, String> columns) {
-        return columns.entrySet().stream()
-                .filter(role ->
-                        RowTask.extendsText(role.getKey()) || role.getKey().equals(RowTask.HISTORY))
-                .map(Map.Entry::getValue)
-                .toList();
     }
 
     /**

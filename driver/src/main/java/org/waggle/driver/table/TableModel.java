@@ -1,5 +1,9 @@
 package org.waggle.driver.table;
 
+import org.waggle.driver.dataset.unread.ColumnName;
+import org.waggle.driver.dataset.validation.CodeReaders;
+import org.waggle.driver.dataset.validation.Consumers;
+import java.util.function.Predicate;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -300,8 +304,10 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
 
     private Dataset<Row> sampled(
             Dataset<Row> table, TableInputs inputs, Requests requests, StructType result, RowsWithColumns.Work work) {
-        Source.Selection selection = requests.required().consumers().selection();
-        return mapped(table, inputs.with(requests.draws().seedColumn()), selection, requests.draws(), result, work);
+        Consumers consumers = requests.required().consumers();
+        TableInputs read = inputs.with(requests.draws().seedColumn());
+        new WholePrompts(read).require(table, new CodeReaders(consumers));
+        return mapped(table, read, consumers.selection(), requests.draws(), result, work);
     }
 
     private static DataType transcript() {
@@ -329,6 +335,8 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
         TableColumns columns = TableColumns.of(table);
         CompletionColumn column = CompletionColumn.of(columns, model, input, reply);
         InferenceRows rows = column.inputs().rows(RequiredColumns.NONE);
+        // Other texts are usually further completions to score.
+        new WholePrompts(column.inputs()).require(table, name -> !ColumnName.of(name).isPromptPart());
         return mapped(
                 table,
                 column.inputs(),
@@ -364,8 +372,6 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
         TableInputs.Encoded encoded = inputs.encoded(table, selection);
         // A damaged tokenizer or chat template is found now, not in a task.
         TokenizerCache.prompts(model.spec());
-        inputs.requireTrainedParts();
-        inputs.printHints();
         Broadcast<InferenceModel> sent = SparkSessions.within(table.sparkSession(), () -> {
             new ClusterResources(context(table)).prepareWeights(model.model());
             return Transfers.broadcast(context(table), model);

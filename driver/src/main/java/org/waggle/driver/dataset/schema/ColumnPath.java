@@ -46,6 +46,16 @@ public final class ColumnPath {
      */
     public record Step(String column, String rest) {}
 
+    /** Returns a path up to its first dot. */
+    public static String root(String path) {
+        return path.replaceFirst("(?s)\\..*", "");
+    }
+
+    /** Returns what follows a path's last dot, or the path if it has none. */
+    public static String leaf(String path) {
+        return path.substring(path.lastIndexOf('.') + 1);
+    }
+
     /** Returns the column that a path starts with, if any. */
     public static Optional<Step> step(Collection<String> columns, String name) throws BadRow {
         int end = name.length();

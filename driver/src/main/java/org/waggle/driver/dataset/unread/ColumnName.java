@@ -18,7 +18,7 @@ public record ColumnName(List<String> words) {
             set("id uid uuid guid idx index hash source dataset origin platform file type"
                     + " kind category categories topic topics domain tag tags task ability style level difficulty language"
                     + " lang model models name title author url uri link license date time timestamp at version count"
-                    + " length start end reasons formatting synthetic no row unnamed subject subset len views"
+                    + " ids embedding embeddings keywords length start end reasons formatting synthetic no row unnamed subject subset len views"
                     + " ts created updated added modified year month day");
 
     private static final Set<String> COUNTS = set("n num row total");
@@ -30,6 +30,14 @@ public record ColumnName(List<String> words) {
             set("mime content file media source data dataset doc document license");
 
     private static final Set<String> PROMPTS = set("prompt question query problem instruction");
+    private static final Set<String> PROMPT_PARTS =
+            set("prompt question query problem instruction instructions input context passage choices options table schema");
+    private static final Set<String> DESCRIPTIONS = set("meta metadata info extra extras");
+    private static final Set<String> EXPLANATIONS =
+            set("explanation explanations rationale reasoning thinking thought thoughts cot");
+    private static final Set<String> REPLIES = set("label labels target targets truth gt gold expected reference"
+            + " references result output outputs response responses reply completion completions prediction chosen rejected"
+            + " feedback critique justification reason reasons");
     private static final Set<String> SOURCES = set("original orig raw source");
     private static final Set<String> SOLUTIONS = set("solution solutions generation generations");
     private static final Set<String> ANSWERS = set("answer answers");
@@ -56,7 +64,7 @@ public record ColumnName(List<String> words) {
     }
 
     /** Whether it says where a row is from or what kind it is, as {@code data_source} does. */
-    boolean isMetadata() {
+    public boolean isMetadata() {
         return METADATA.contains(last()) || isCount();
     }
 
@@ -84,6 +92,25 @@ public record ColumnName(List<String> words) {
     public boolean isClass() {
         return CLASSES.contains(words.get(0))
                 || ((CLASSES.contains(last()) || last().equals("type")) && !hasAny(CONTAINERS));
+    }
+
+    /** Whether it is named like a part of a prompt, which may then be short, or the same in all rows. */
+    public boolean isPromptPart() {
+        return PROMPT_PARTS.contains(last()) && !isCount() && !isSourceOfPrompt();
+    }
+
+    /** Whether it holds a reply, or explains or judges one, so that a model is not meant to see it. */
+    public boolean isAboutReply() {
+        return !isPromptPart() && (isAnswer() || isSolution() || isExplanation() || isRating() || hasAny(REPLIES));
+    }
+
+    /** Whether its fields describe their row, as those of {@code extra_info} do. */
+    boolean isDescription() {
+        return hasAny(DESCRIPTIONS);
+    }
+
+    boolean isExplanation() {
+        return EXPLANATIONS.contains(last());
     }
 
     boolean isSolution() {

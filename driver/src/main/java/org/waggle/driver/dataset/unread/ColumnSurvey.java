@@ -25,6 +25,7 @@ public final class ColumnSurvey implements Serializable {
     private final Set<String> roles;
     private final Set<String> normalized = new HashSet<>();
     private final Map<String, ColumnContent> contents = new LinkedHashMap<>();
+    private long rows;
 
     /** Starts a survey, given the paths of the columns that have a role. */
     public ColumnSurvey(Collection<String> roles) {
@@ -42,6 +43,7 @@ public final class ColumnSurvey implements Serializable {
      * @param preview the row's columns that were not decoded
      */
     public void add(JsonNode row, JsonNode preview) throws BadRow {
+        rows++;
         Map<String, JsonNode> unread = new LinkedHashMap<>();
         for (JsonNode columns : List.of(row, preview)) {
             columns.properties().stream()
@@ -82,7 +84,42 @@ public final class ColumnSurvey implements Serializable {
 
     /** Adds the survey of later rows. */
     public void addAll(ColumnSurvey later) {
+        rows += later.rows;
         later.contents.forEach(this::merge);
+    }
+
+    /**
+     * Returns the columns and fields that the model may be meant to see: text that the prompt lacks, and that neither
+     * describes its row nor concerns the reply.
+     */
+    public List<String> possiblePromptParts() {
+        return contents.keySet().stream().filter(this::mayBelongToPrompt).toList();
+    }
+
+    private boolean mayBelongToPrompt(String path) {
+        ColumnContent content = contents.get(path);
+        ColumnName name = ColumnName.of(ColumnPath.leaf(path));
+        if (name.isAboutReply() || name.isSourceOfPrompt() || describesColumn(path)) {
+            return false;
+        }
+        boolean mayVary = content.varies() || rows == 1;
+        if (name.isPromptPart()) {
+            return content.isUsual(mayVary ? content.marks() : content.phrases());
+        }
+        boolean isText = name.isMetadata()
+                ? content.isUsual(content.sentences())
+                : content.isUsual(content.phrases()) || content.isUsual(Math.min(content.lists(), content.marks()));
+        return isText && mayVary;
+    }
+
+    /** Whether a path is a field of metadata or of a reply, or stands beside a field that has a role. */
+    private boolean describesColumn(String path) {
+        String column = ColumnPath.root(path);
+        ColumnName name = ColumnName.of(column);
+        return !column.equals(path)
+                && (name.isDescription()
+                        || name.isAboutReply()
+                        || normalized.stream().anyMatch(role -> role.startsWith(normalized(column) + ".")));
     }
 
     /** Returns the content at each path, in order of first appearance. */

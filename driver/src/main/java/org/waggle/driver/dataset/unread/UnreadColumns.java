@@ -27,8 +27,6 @@ import org.waggle.executor.prompt.task.RowTask;
 public record UnreadColumns(
         RowTask settings, boolean imitates, boolean readsImages, Predicate<String> isReadElsewhere) {
     private static final Pattern MEDIA = Pattern.compile("(?i)images?|(video|audio)s?([_ ]?(path|file)s?)?");
-    private static final Pattern PROMPT_PART = Pattern.compile(
-            "(?i)query|question|problem|instruction|input|context|passage|choices|options|table|schema");
     private static final Pattern SPLIT_FLAG = Pattern.compile(
             "(?i)(is|in)[_ ]?(train(ing)?|test|val(idation)?|eval|dev)([_ ]?set)?|(is[_ ]?)?h[eo]ld[_ ]?out");
 
@@ -39,24 +37,22 @@ public record UnreadColumns(
      */
     public List<Warning> of(ColumnSurvey survey, boolean sharePrompts) {
         List<Map.Entry<String, ColumnContent>> unread = survey.contents().entrySet().stream()
-                .filter(column -> matters(ColumnName.of(leaf(column.getKey())), column.getValue()))
+                .filter(column -> matters(ColumnName.of(ColumnPath.leaf(column.getKey())), column.getValue()))
                 .filter(column -> !isRead(column.getKey()))
                 .toList();
         Optional<Warning> refusal = unread.stream()
-                .filter(column -> column.getValue().varies() && !settings.hasTrainersColumns())
+                .filter(column -> column.getValue().varies())
                 .flatMap(column -> ambiguity(column.getKey(), column.getValue(), sharePrompts).stream())
-                .findFirst();
+                .findFirst()
+                .or(() -> promptPart(survey))
+                .filter(any -> !settings.hasTrainersColumns());
         return Stream.of(refusal, media(survey), listed(unread))
                 .flatMap(Optional::stream)
                 .toList();
     }
 
     private boolean isRead(String path) {
-        return isReadElsewhere.test(path) || isReadElsewhere.test(column(path));
-    }
-
-    private static String column(String path) {
-        return path.replaceFirst("(?s)\\..*", "");
+        return isReadElsewhere.test(path) || isReadElsewhere.test(ColumnPath.root(path));
     }
 
     /** Only the rows show whether a column of media is empty, as it is in many datasets of text. */
@@ -64,18 +60,18 @@ public record UnreadColumns(
         boolean lacksImages = readsImages && !has(RowTask.IMAGES);
         return survey.contents().entrySet().stream()
                 .filter(path -> !isRead(path.getKey()) && !settings.hasTrainersColumns())
-                .filter(path -> MEDIA.matcher(column(path.getKey())).matches()
+                .filter(path -> MEDIA.matcher(ColumnPath.root(path.getKey())).matches()
                         || (lacksImages
                                 && path.getValue().isUsual(path.getValue().images())))
                 .findFirst()
                 .map(path -> WarningKind.UNREAD_IMAGES.of(
                         "the model would answer without column '%s' (only images are read, by a vision-language model and with the role %s; if the text suffices, set task.columns, or remove the column)"
-                                .formatted(column(path.getKey()), RowTask.IMAGES)));
+                                .formatted(ColumnPath.root(path.getKey()), RowTask.IMAGES)));
     }
 
     private Optional<Warning> ambiguity(String column, ColumnContent content, boolean sharePrompts) {
         boolean marksSplits = content.splits() == content.rows()
-                || SPLIT_FLAG.matcher(leaf(column)).matches();
+                || SPLIT_FLAG.matcher(ColumnPath.leaf(column)).matches();
         if (marksSplits && settings.heldOut() instanceof HeldOut.Marked) {
             return Optional.of(WarningKind.AMBIGUOUS_COLUMN.of(
                     "column %s seems to mark splits, with values such as %s, but all its rows would be trained on (to hold some out, mark them as test in a column named split; to train on all, use %s)"
@@ -86,7 +82,7 @@ public record UnreadColumns(
         }
         ColumnName name = ColumnName.of(column);
         // A nested field describes where its row is from.
-        if (!column.equals(leaf(column))) {
+        if (!column.equals(ColumnPath.leaf(column))) {
             return Optional.empty();
         }
         boolean isText = !name.isMetadata() && content.isUsual(content.phrases());
@@ -94,13 +90,35 @@ public record UnreadColumns(
             return Optional.of(WarningKind.AMBIGUOUS_COLUMN.of(unreadReplies(column, content)))
                     .filter(any -> isText || isClassOfText(name, content));
         }
-        String unseen = "the model would not see column %s, such as %s (set task.columns, now %s%s)"
-                .formatted(Quote.of(column), content.sample(), roles(), template(List.of(Map.entry(column, content))));
         if (isText && sharePrompts) {
-            return Optional.of(WarningKind.REPEATED_PROMPTS.of("nearly all rows share their prompt, and " + unseen));
+            return Optional.of(WarningKind.REPEATED_PROMPTS.of(
+                    "nearly all rows share their prompt, and " + unseen(column, content)));
         }
-        boolean isMissed = PROMPT_PART.matcher(column).matches() && content.isUsual(content.marks());
-        return Optional.of(WarningKind.AMBIGUOUS_COLUMN.of(unseen)).filter(any -> isMissed);
+        return Optional.of(WarningKind.AMBIGUOUS_COLUMN.of(unreadExplanations(column, content)))
+                .filter(any -> isText && name.isExplanation() && imitatesEveryCompletion());
+    }
+
+    private Optional<Warning> promptPart(ColumnSurvey survey) {
+        return survey.possiblePromptParts().stream()
+                .filter(path -> !isRead(path))
+                .findFirst()
+                .map(path -> WarningKind.AMBIGUOUS_COLUMN.of(unseen(path, survey.contents().get(path))));
+    }
+
+    private String unseen(String column, ColumnContent content) {
+        return "the model would not see column %s, such as %s (to use it, or to confirm that it is not needed, set task.columns, now %s%s)"
+                .formatted(Quote.of(column), content.sample(), roles(), template(List.of(Map.entry(column, content))));
+    }
+
+    private String unreadExplanations(String column, ColumnContent content) {
+        return "the model would not learn to write column %s, such as %s (to use it, or to confirm that it is not needed, set task.columns, now %s; a template joins columns, as in completion: \"{%s} {%s}\")"
+                .formatted(
+                        Quote.of(column),
+                        content.sample(),
+                        roles(),
+                        Quote.of(column),
+                        Quote.of(settings.columns()
+                                .getOrDefault(RowTask.COMPLETION, settings.columns().getOrDefault(RowTask.ANSWER, ""))));
     }
 
     private String unreadReplies(String column, ColumnContent content) {
@@ -144,10 +162,6 @@ public record UnreadColumns(
         }
         return "To use one, or to confirm that none is needed, set task.columns, now %s%s; to select rows, use SQL"
                 .formatted(roles(), template(unread));
-    }
-
-    private static String leaf(String path) {
-        return path.substring(path.lastIndexOf('.') + 1);
     }
 
     private boolean matters(ColumnName name, ColumnContent content) {
