@@ -164,6 +164,9 @@ class AmbiguousDataIT {
         'search_query':'cats9#'                                | grpo | would not see column search_query
         'task_instruction':'Answer in one word.'               | grpo | would not see column task_instruction
         'rationale':'Count them, and get 9#.'                  | sft  | would not learn to write column rationale
+        'ground_truth':'9#'                                    | grpo | although column ground_truth differs
+        'gold_answer':'There are 9# of them in the box.'       | sft  | although column gold_answer differs
+        'expected_answer':'#','correct':true                   | grpo |
         'rationale':'Count them, and get 9#.'                  | grpo |
         'long_answer':'There are 9# of them in all.'           | grpo |
         'category':'Arts and crafts 9#','region':'North9#'     | sft  |
@@ -273,7 +276,7 @@ class AmbiguousDataIT {
         String blank = "{'prompt':'Hi','response':''}";
 
         data.shown(articles, "sft");
-        assertThat(data.refusals()).singleElement().asString().contains("most rows", "a longer context");
+        assertThat(data.refusals()).singleElement().asString().contains("many rows", "a longer context");
         data.shown(articles, "sft", "task.max-tokens=20");
         assertThat(data.refusals()).isEmpty();
         data.shown(data.file("b.jsonl", blank, blank, blank.replace("''", "'Ho'")), "sft");

@@ -159,7 +159,25 @@ class MeaningOfDataIT {
                 .contains("10 to train on");
         assertThat(data.shown(data.asParquet("five.jsonl", "five.parquet"), "sft"))
                 .contains("10 to train on");
-        assertThat(data.shown(rated, "sft")).contains("5 labelled as bad");
+        assertThatThrownBy(() -> data.shown(rated, "sft")).hasMessageContaining("a class or a rating");
+        assertThat(data.shown(rated, "sft", "task.columns={prompt: prompt, completion: completion, label: label}"))
+                .contains("5 labelled as bad");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+        'prompt':'Q#','completion':'A#','label':'bad'                                                 | labelled as bad
+        'prompt':'Q#','completion':'A#','label':'False'                                               | labelled as bad
+        'prompt':'Q#','completion':'A#','label':'fruit'                                               | prompt-completion
+        'prompt':'[{\\'role\\':\\'user\\',\\'content\\':\\'Q#\\'}]','completion':'A#' | conversational
+        'prompt':'Q#','completion':'A#','history':'[[\\'Hi\\',\\'Hello\\']]'                  | assistant:Hello
+        """)
+    void textsMeanTheSameInATableAsInAFile(String columns, String expected) throws IOException {
+        String good = "{%s}".formatted(columns.replace("bad", "good").replace("False", "True"));
+        String file = rows("a.jsonl", i -> (i < 5 ? good : "{%s}".formatted(columns)).replace("#", "" + i));
+
+        assertThat(data.shown(file, "sft")).contains(expected);
+        assertThat(data.shown(data.asParquet("a.jsonl", "a.parquet"), "sft")).contains(expected);
     }
 
     @ParameterizedTest

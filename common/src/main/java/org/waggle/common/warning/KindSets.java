@@ -22,7 +22,7 @@ final class KindSets {
     static final Set<WarningKind> REFUSALS = EnumSet.of(
             WarningKind.UNREAD_IMAGES,
             WarningKind.AMBIGUOUS_COLUMN,
-            WarningKind.MOST_ROWS_DROPPED,
+            WarningKind.MANY_ROWS_DROPPED,
             WarningKind.FINAL_ASSISTANT_TURN,
             WarningKind.MANY_EMPTY_COMPLETIONS,
             WarningKind.REFERENCE_PROMPTS_DIFFER,

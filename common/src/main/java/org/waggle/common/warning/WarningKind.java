@@ -15,7 +15,7 @@ public enum WarningKind {
     UNREAD_IMAGES(
             "The data have a column of images, video or audio that has no role, so the model answers without seeing them. For a model that reads images, add `prompt_images: COLUMN` to `task.columns`; for another, set `task.columns` to confirm that they are not needed. Web addresses are not downloaded, so store the files or their paths."),
     AMBIGUOUS_COLUMN(
-            "A column without a role has text that may belong to the prompt, reasoning that SFT would not learn, the classes or replies of the texts that SFT would learn to write, or the marks of test rows that would be trained on. Name the columns to read in `task.columns`, or rename a column of marks to `split`."),
+            "A column without a role has text that may belong to the prompt, another right answer, reasoning that SFT would not learn, the classes or replies of the texts that SFT would learn to write, or the marks of test rows that would be trained on. Name the columns to read in `task.columns`, or rename a column of marks to `split`."),
     UNREAD_MESSAGE_KEYS(
             "A key of a message, a content part or a template variable changes neither the tokens nor the loss mask. Move text into `content` and calls into `tool_calls`, mask a turn with `weight: 0`, or use a chat template that reads the key."),
     UNKNOWN_ROLES(
@@ -26,10 +26,10 @@ public enum WarningKind {
             "A dataset's folder has data files that are in no split that is read, or files of another format. Give a pattern of the files to read, or join them with SQL."),
     PROMPTS_ALSO_HELD_OUT(
             "Most training rows are dropped because the held-out set has their prompt. If the rows differ in what the reward reads, keep them with `task.preprocessing: trl`."),
-    MOST_ROWS_DROPPED(
-            "Most rows exceed the model's context, or a reward cannot use them, so the model would learn from the few others. The data's summary gives the reasons. Use a model with a longer context, cut the rows with `task.truncate`, or correct them."),
+    MANY_ROWS_DROPPED(
+            "More than one row for 20 training rows exceeds the model's context or cannot be used by a reward, or most pairs are tied or empty. The data's summary gives the reasons. Use a model with a longer context, cut the rows with `task.truncate`, or correct them."),
     MANY_UNUSABLE_ROWS(
-            "Rows that are invalid, too long, or without a token to train on are dropped, and there is more than one for 20 training rows. The data's summary gives the reasons. Correct the rows, or raise `task.max-tokens` if you have set it."),
+            "Your `task.max-tokens`, `task.truncate` or `task.invalid` drops more than one row for 20 training rows. The data's summary gives the reasons. Correct the rows, or raise the limit."),
     MANY_EMPTY_COMPLETIONS(
             "Rows with an empty completion are dropped, and there is more than one for 20 training rows. Check which column `task.columns` takes as the completion."),
     UNAPPLIED_ATTENTION_MASK(

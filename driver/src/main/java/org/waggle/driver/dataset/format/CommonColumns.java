@@ -102,7 +102,7 @@ final class CommonColumns {
     }
 
     /** Beside a text, a column of tools may also list the names of some. */
-    private static boolean listsObjects(JsonNode sample) {
+    static boolean listsObjects(JsonNode sample) {
         return sample.path(0).isObject()
                 || OBJECTS_AS_TEXT.matcher(sample.asText()).lookingAt();
     }

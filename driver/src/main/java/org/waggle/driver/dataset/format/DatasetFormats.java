@@ -118,10 +118,10 @@ public final class DatasetFormats {
      */
     public static SortedMap<String, String> roles(Schema schema, String path, Consumer<List<String>> measure) {
         Roles byTypes = new Roles(schema, roles(schema, path));
-        // A column of numbers holds ratings only if they are in [-1, 1].
+        // A column holds ratings only if all its values are words such as good, or numbers in [-1, 1].
         Stream<String> rating = Stream.of(byTypes.column(RowTask.LABEL))
                 .filter(column ->
-                        schema.names().contains(column) && schema.sample(column).isNumber());
+                        schema.names().contains(column) && (schema.sample(column).isNumber() || schema.sample(column).isTextual()));
         List<String> deciding = Stream.concat(MultipleChoice.numberingColumns(byTypes), rating)
                 .distinct()
                 .toList();

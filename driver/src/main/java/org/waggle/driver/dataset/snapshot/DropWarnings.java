@@ -24,13 +24,18 @@ public record DropWarnings(RowTask settings, Map<RowStatus, Long> counts) {
     public List<Warning> all() {
         List<Warning> warnings = new ArrayList<>();
         // Without any training row, the run fails with these counts.
-        if (count(RowStatus.TRAIN) > 0 && droppedUnasked() > count(RowStatus.TRAIN)) {
-            warnings.add(WarningKind.MOST_ROWS_DROPPED.of("most rows cannot be used: %s, beside %s to train on (%s)"
+        if (count(RowStatus.TRAIN) > 0 && droppedUnasked() * ROWS_PER_DROP > count(RowStatus.TRAIN)) {
+            warnings.add(WarningKind.MANY_ROWS_DROPPED.of("many rows cannot be used: %s, beside %s to train on (%s)"
                     .formatted(listed(UNUSABLE), Quote.rows(count(RowStatus.TRAIN)), remedy())));
         } else if (count(RowStatus.TRAIN) > 0
                 && UNUSABLE.stream().mapToLong(this::count).sum() * ROWS_PER_DROP > count(RowStatus.TRAIN)) {
             warnings.add(WarningKind.MANY_UNUSABLE_ROWS.of("many rows cannot be used: %s, beside %s to train on (%s)"
                     .formatted(listed(UNUSABLE), Quote.rows(count(RowStatus.TRAIN)), remedy())));
+        }
+        // Ties are common in rated data, and teach nothing.
+        if (count(RowStatus.TRAIN) > 0 && count(RowStatus.NO_PREFERENCE) > count(RowStatus.TRAIN)) {
+            warnings.add(WarningKind.MANY_ROWS_DROPPED.of("most pairs are tied or have an empty completion: %s, beside %s to train on (check their columns in task.columns)"
+                    .formatted(Quote.rows(count(RowStatus.NO_PREFERENCE)), Quote.rows(count(RowStatus.TRAIN)))));
         }
         if (count(RowStatus.EMPTY_COMPLETION) * ROWS_PER_DROP > count(RowStatus.TRAIN)) {
             warnings.add(WarningKind.MANY_EMPTY_COMPLETIONS.of(
@@ -68,7 +73,7 @@ public record DropWarnings(RowTask settings, Map<RowStatus, Long> counts) {
         }
         return settings.maxTokens() > 0
                 ? "correct the rows, or raise " + Term.KEY.of("task.max-tokens")
-                : "shorten the rows or RL's completions, or use a model with a longer context";
+                : "shorten the rows or RL's completions, cut them with %s, or use a model with a longer context".formatted(Term.KEY.of("task.truncate"));
     }
 
     private long count(RowStatus status) {

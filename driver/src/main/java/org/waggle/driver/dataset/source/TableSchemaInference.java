@@ -1,5 +1,7 @@
 package org.waggle.driver.dataset.source;
 
+import org.apache.spark.sql.types.StringType;
+import java.util.Collections;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -45,7 +47,7 @@ public final class TableSchemaInference {
     /** The number of rows sampled to infer a JSON column's type. */
     private static final int SAMPLED_ROWS = 10_000;
 
-    /** The number of rows sampled for {@link Schema#hasPassages}. */
+    /** The number of rows whose texts are sampled. */
     private static final int SAMPLED_TEXTS = 100;
 
     private TableSchemaInference() {}
@@ -93,20 +95,30 @@ public final class TableSchemaInference {
         if (!json.isEmpty()) {
             rows.accept(table -> sample(table, List.copyOf(json.values()), schema::addTypes));
         }
-        List<String> texts = Stream.of(List.of("text"), Schema.QUESTIONS, Schema.REPLIES)
-                .map(names -> schema.find(names.toArray(String[]::new))
-                        .filter(name -> schema.sample(name).equals(Schema.ANY_TEXT)))
-                .takeWhile(Optional::isPresent)
-                .flatMap(Optional::stream)
+        List<String> texts = types.stream()
+                .flatMap(type -> Stream.of(type.fields()))
+                .filter(field -> field.dataType() instanceof StringType && !json.containsKey(field.name()))
+                .map(StructField::name)
+                .distinct()
                 .toList();
-        if (texts.size() >= 2) {
-            rows.accept(table -> sample(
-                    table.limit(SAMPLED_TEXTS),
-                    texts.stream().map(name -> table.schema().apply(name)).toList(),
-                    schema::add));
+        if (!texts.isEmpty()) {
+            rows.accept(table -> sampleTexts(table, texts, schema));
         }
         return new ColumnDetection(
                 schema, names -> rows.accept(table -> names.forEach(name -> measure(table, name, json, schema))));
+    }
+
+    /** A text may be a label, a conversation or a copy of other columns, which its type does not show. */
+    private static void sampleTexts(Dataset<Row> rows, List<String> names, Schema schema) {
+        List<StructField> fields = Stream.of(rows.schema().fields())
+                .filter(field -> names.contains(field.name()))
+                .filter(field -> Collections.frequency(List.of(rows.columns()), field.name()) == 1)
+                .toList();
+        Source.Encoded encoded = encoded(rows, fields);
+        Schema sampled = new Schema();
+        decode(selected(rows, encoded).takeAsList(SAMPLED_TEXTS).iterator(), encoded.decoder(), sampled::add);
+        names.stream().filter(sampled::hasValues).forEach(((ObjectNode) schema.samples())::putNull);
+        schema.addAll(sampled);
     }
 
     private static void sample(Dataset<Row> rows, List<StructField> fields, Consumer<JsonNode> consumer) {

@@ -38,6 +38,8 @@ public record ColumnName(List<String> words) {
     private static final Set<String> REPLIES = set("label labels target targets truth gt gold expected reference"
             + " references result output outputs response responses reply completion completions prediction chosen rejected"
             + " feedback critique justification reason reasons");
+    private static final Set<String> TRUTHS = set("truth truths gt gold golden expected correct true reference target");
+    private static final Set<String> TRUTH_NOUNS = set("ground answer answers output response result label");
     private static final Set<String> SOURCES = set("original orig raw source");
     private static final Set<String> SOLUTIONS = set("solution solutions generation generations");
     private static final Set<String> ANSWERS = set("answer answers");
@@ -107,6 +109,11 @@ public record ColumnName(List<String> words) {
     /** Whether its fields describe their row, as those of {@code extra_info} do. */
     boolean isDescription() {
         return hasAny(DESCRIPTIONS);
+    }
+
+    /** Whether it is named like the right answer, as {@code ground_truth} and {@code gold_answer} are. */
+    boolean isTruth() {
+        return hasAny(TRUTHS) && words.stream().allMatch(word -> TRUTHS.contains(word) || TRUTH_NOUNS.contains(word));
     }
 
     boolean isExplanation() {

@@ -45,6 +45,7 @@ public record UnreadColumns(
                 .flatMap(column -> ambiguity(column.getKey(), column.getValue(), sharePrompts).stream())
                 .findFirst()
                 .or(() -> promptPart(survey))
+                .or(() -> otherTruth(survey))
                 .filter(any -> !settings.hasTrainersColumns());
         return Stream.of(refusal, media(survey), listed(unread))
                 .flatMap(Optional::stream)
@@ -72,13 +73,12 @@ public record UnreadColumns(
     private Optional<Warning> ambiguity(String column, ColumnContent content, boolean sharePrompts) {
         boolean marksSplits = content.splits() == content.rows()
                 || SPLIT_FLAG.matcher(ColumnPath.leaf(column)).matches();
-        if (marksSplits && settings.heldOut() instanceof HeldOut.Marked) {
+        if (marksSplits && !(settings.heldOut() instanceof HeldOut.Share || settings.heldOut() instanceof HeldOut.Count)) {
             return Optional.of(WarningKind.AMBIGUOUS_COLUMN.of(
-                    "column %s seems to mark splits, with values such as %s, but all its rows would be trained on (to hold some out, mark them as test in a column named split; to train on all, use %s)"
-                            .formatted(
-                                    Quote.of(column),
-                                    content.sample(),
-                                    Term.SET.of("task.held-out=" + Split.HELD_OUT_SHARE))));
+                    "column %s seems to mark splits, with values such as %s, but all its rows would be trained on (%s)"
+                            .formatted(Quote.of(column), content.sample(), settings.heldOut() instanceof HeldOut.Marked
+                                    ? "to hold some out, mark them as test in a column named split; to train on all, use " + Term.SET.of("task.held-out=" + Split.HELD_OUT_SHARE)
+                                    : "select the training rows; to train on all, remove the column or set task.columns")));
         }
         ColumnName name = ColumnName.of(column);
         // A nested field describes where its row is from.
@@ -103,6 +103,19 @@ public record UnreadColumns(
                 .filter(path -> !isRead(path))
                 .findFirst()
                 .map(path -> WarningKind.AMBIGUOUS_COLUMN.of(unseen(path, survey.contents().get(path))));
+    }
+
+    /** In a log of an evaluation, {@code answer} is what some model said. */
+    private Optional<Warning> otherTruth(ColumnSurvey survey) {
+        String answer = settings.columns().getOrDefault(RowTask.ANSWER, "");
+        return survey.contents().entrySet().stream()
+                .filter(any -> answer.strip().equalsIgnoreCase(RowTask.ANSWER) && !settings.hasPreferences())
+                .filter(column -> ColumnName.of(column.getKey()).isTruth() && !column.getKey().contains("."))
+                .filter(column -> column.getValue().marks() > 0 && !isRead(column.getKey()))
+                .findFirst()
+                .map(column -> WarningKind.AMBIGUOUS_COLUMN.of(
+                        "column %s would count as the right answer, although column %s differs from it in %s (to say which is right, set task.columns, now %s)"
+                                .formatted(answer, Quote.of(column.getKey()), Quote.rows(column.getValue().marks()), roles())));
     }
 
     private String unseen(String column, ColumnContent content) {

@@ -41,7 +41,7 @@ record RowReport(
             if (rules.surveysRows()) {
                 survey.count(problem, ValidatedRows.status(examined), required);
                 if (required.consumers().imitate()) {
-                    survey.classes().add(settings, problem);
+                    survey.classes().add(settings, problem, required.label());
                 }
                 survey(row, preview, problem, survey, place);
             }
