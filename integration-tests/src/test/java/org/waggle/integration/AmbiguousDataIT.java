@@ -166,6 +166,12 @@ class AmbiguousDataIT {
         'rationale':'Count them, and get 9#.'                  | sft  | would not learn to write column rationale
         'ground_truth':'9#'                                    | grpo | although column ground_truth differs
         'gold_answer':'There are 9# of them in the box.'       | sft  | although column gold_answer differs
+        'task':'Translate to tongue 9#'                        | sft  | would not see column task
+        'target_language':'Tongue9#'                           | sft  | would not see column target_language
+        'student_answer':'I think it is 9#.'                   | sft  | would not see column student_answer
+        'rating':#                                             | sft  | column rating may mark some as bad
+        'rating':#                                             | grpo |
+        'response':'No idea.','corrected_response':'It is 9#.' | sft  | although column corrected_response differs
         'expected_answer':'#','correct':true                   | grpo |
         'rationale':'Count them, and get 9#.'                  | grpo |
         'long_answer':'There are 9# of them in all.'           | grpo |
@@ -203,19 +209,25 @@ class AmbiguousDataIT {
         assertThat(model.setInputCol("question").transform(table).columns()).contains("review");
     }
 
-    @Test
-    void aTrainedModelStopsAtAPartOfThePromptThatItsTrainingLacked() throws IOException {
-        Path trained = folder.resolve("trained");
+    private PolicyModel trainedOn(Map<String, String> columns) throws IOException {
+        Path trained = Files.createTempDirectory(folder, "trained");
         FileUtils.copyDirectory(data.model().toFile(), trained.toFile());
-        Files.writeString(
-                trained.resolve(SavedSettings.COLUMNS_FILE),
-                StoredPrompts.writeColumns(Map.of("prompt", "instruction", "completion", "output")));
+        Files.writeString(trained.resolve(SavedSettings.COLUMNS_FILE), StoredPrompts.writeColumns(columns));
+        return new PolicyModel().setSource(trained.toString());
+    }
+
+    @Test
+    void aTrainedModelStopsIfTheTableHasOtherPartsOfThePromptThanItsTraining() throws IOException {
         Dataset<Row> table = SharedSpark.session().sql("SELECT 'Translate.' instruction, 'Good day' input");
-        PolicyModel model = new PolicyModel().setSource(trained.toString());
+        PolicyModel model = trainedOn(Map.of("prompt", "instruction", "completion", "output"));
 
         assertThatThrownBy(() -> model.transform(table))
                 .hasMessageContaining("whether column input belongs to the prompt: the model was trained without it");
         assertThat(model.setInputCol("instruction").transform(table).columns()).contains("input");
+        assertThatThrownBy(() -> trainedOn(Map.of("prompt", "instruction", "system", "rules")).transform(table.drop("input")))
+                .hasMessageContaining("Missing value: the column rules");
+        assertThatThrownBy(() -> trainedOn(Map.of("prompt", "{body} {instruction}")).transform(table))
+                .hasMessageContaining("Missing value: the column body");
     }
 
     @Test

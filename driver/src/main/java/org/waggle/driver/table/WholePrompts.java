@@ -1,5 +1,6 @@
 package org.waggle.driver.table;
 
+import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.driver.dataset.schema.ColumnTemplate;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.util.Collection;
@@ -71,19 +72,28 @@ record WholePrompts(TableInputs inputs, TableColumns table, InferenceModel model
                 .isPresent();
         boolean needsTexts = isUsual && isText && !isBareInstruction();
         boolean needsImages = (isUsual || isText) && TableInputs.readsImages(model);
-        List<String> missing = model.columns().entrySet().stream()
-                .filter(role -> role.getKey().equals(RowTask.IMAGES)
-                        ? needsImages
-                        : needsTexts && RowTask.extendsText(role.getKey()))
-                .filter(role -> !roles.containsKey(role.getKey()) && !table.has(role.getValue()))
-                .map(Map.Entry::getValue)
-                .toList();
+        boolean needsSystem = isUsual && isText && !(model.spec().prompts() instanceof PromptRecipe.Chat chat && !chat.system().isEmpty());
+        Stream<String> parts = model.columns().entrySet().stream()
+                .filter(role -> switch (role.getKey()) {
+                    case RowTask.IMAGES -> needsImages;
+                    case RowTask.SYSTEM -> needsSystem;
+                    default -> needsTexts && RowTask.extendsText(role.getKey());
+                })
+                .filter(role -> !roles.containsKey(role.getKey()))
+                .map(Map.Entry::getValue);
+        List<String> missing = Stream.concat(parts, placeholders()).filter(column -> !table.has(column)).toList();
         if (!missing.isEmpty()) {
             throw RunException.input(
                     "Missing value: the column %s (it was part of the model's prompts in training, and the table has"
                             + " %s; rename a column, or add it with empty strings if the prompts are complete)",
                     String.join(", ", missing), String.join(", ", table.schema().fieldNames()));
         }
+    }
+
+    /** Returns the columns of the trained prompt's template, if the table has some of them. */
+    private Stream<String> placeholders() {
+        List<String> paths = ColumnTemplate.paths(model.columns().getOrDefault(RowTask.PROMPT, ""));
+        return !inputs.isNamed() && paths.stream().anyMatch(table::has) ? paths.stream() : Stream.empty();
     }
 
     /** Alpaca's input and Dolly's context are optional, so they may be absent if no other column could hold them. */
@@ -184,7 +194,7 @@ record WholePrompts(TableInputs inputs, TableColumns table, InferenceModel model
                 .toList();
         if (candidates.isEmpty() || rows.isStreaming()) {
             return candidates.stream()
-                    .filter(column -> !ColumnName.of(column).isMetadata())
+                    .filter(column -> !ColumnName.of(column).isMetadata() || ColumnName.of(column).isPromptPart())
                     .findFirst();
         }
         return survey(rows.select(texts.stream().map(TableColumns::column).toArray(Column[]::new)), known)

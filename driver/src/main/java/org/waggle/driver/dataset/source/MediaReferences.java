@@ -197,8 +197,7 @@ public final class MediaReferences implements Serializable {
     }
 
     /**
-     * Makes a path absolute. Looks for a relative path in the working folder, then beside the row's file, then in the
-     * dataset's folder.
+     * Makes a path absolute. Looks for a relative path beside the row's file, then in the dataset's folder, then in the working folder.
      */
     private String resolved(String path, String file) {
         if (ABSOLUTE.matcher(path).matches()) {
@@ -209,14 +208,18 @@ public final class MediaReferences implements Serializable {
         }
         Path relative = new Path(null, null, path.replace('\\', '/'));
         Path here = new Path(workingFolder, relative);
-        if (root.isEmpty() || storage().exists(here)) {
+        if (root.isEmpty()) {
             return here.toString();
         }
-        Path beside = file.isEmpty()
-                ? here
-                : new Path(DriverFiles.original(new Path(URI.create(file))).getParent(), relative);
         Path inRoot = new Path(root, relative);
-        return (storage().exists(beside) || !storage().exists(inRoot) ? beside : inRoot).toString();
+        Path beside = file.isEmpty()
+                ? inRoot
+                : new Path(DriverFiles.original(new Path(URI.create(file))).getParent(), relative);
+        return Stream.of(beside, inRoot, here)
+                .filter(storage()::exists)
+                .findFirst()
+                .orElse(beside)
+                .toString();
     }
 
     private Storage storage() {

@@ -35,11 +35,17 @@ public record ColumnName(List<String> words) {
     private static final Set<String> DESCRIPTIONS = set("meta metadata info extra extras");
     private static final Set<String> EXPLANATIONS =
             set("explanation explanations rationale reasoning thinking thought thoughts cot");
-    private static final Set<String> REPLIES = set("label labels target targets truth gt gold expected reference"
-            + " references result output outputs response responses reply completion completions prediction chosen rejected"
-            + " feedback critique justification reason reasons");
-    private static final Set<String> TRUTHS = set("truth truths gt gold golden expected correct true reference target");
-    private static final Set<String> TRUTH_NOUNS = set("ground answer answers output response result label");
+    private static final Set<String> REMARKS = set("critique justification reason reasons");
+    private static final Set<String> REPLIES = set("answer answers label labels result output outputs response responses"
+            + " reply completion completions prediction chosen rejected");
+    private static final Set<String> TRUTHS =
+            set("truth truths gt gold golden expected correct corrected revised edited true reference references target targets");
+    /** Words that tell replies apart. With any other word, as in {@code tool_output}, a name may be that of an input. */
+    private static final Set<String> KINDS_OF_REPLY = set("ground long short best final full raw original normalized"
+            + " alternative other wrong incorrect model generated predicted possible accepted");
+    /** Metadata as long as it is a word or two. */
+    private static final Set<String> HEADINGS = set("task title subject");
+
     private static final Set<String> SOURCES = set("original orig raw source");
     private static final Set<String> SOLUTIONS = set("solution solutions generation generations");
     private static final Set<String> ANSWERS = set("answer answers");
@@ -98,12 +104,22 @@ public record ColumnName(List<String> words) {
 
     /** Whether it is named like a part of a prompt, which may then be short, or the same in all rows. */
     public boolean isPromptPart() {
-        return PROMPT_PARTS.contains(last()) && !isCount() && !isSourceOfPrompt();
+        boolean isTargetLanguage = words.size() == 2 && Set.of("target", "tgt").contains(words.get(0)) && last().startsWith("lang");
+        return isTargetLanguage || (PROMPT_PARTS.contains(last()) && !isCount() && !isSourceOfPrompt());
     }
 
     /** Whether it holds a reply, or explains or judges one, so that a model is not meant to see it. */
     public boolean isAboutReply() {
-        return !isPromptPart() && (isAnswer() || isSolution() || isExplanation() || isRating() || hasAny(REPLIES));
+        return !isPromptPart() && (isReply() || isSolution() || isExplanation() || isRating() || REMARKS.contains(last()));
+    }
+
+    private boolean isReply() {
+        return (hasAny(REPLIES) || hasAny(TRUTHS))
+                && words.stream().allMatch(word -> REPLIES.contains(word) || TRUTHS.contains(word) || KINDS_OF_REPLY.contains(word));
+    }
+
+    boolean isHeading() {
+        return HEADINGS.contains(last());
     }
 
     /** Whether its fields describe their row, as those of {@code extra_info} do. */
@@ -113,7 +129,7 @@ public record ColumnName(List<String> words) {
 
     /** Whether it is named like the right answer, as {@code ground_truth} and {@code gold_answer} are. */
     boolean isTruth() {
-        return hasAny(TRUTHS) && words.stream().allMatch(word -> TRUTHS.contains(word) || TRUTH_NOUNS.contains(word));
+        return hasAny(TRUTHS) && isReply();
     }
 
     boolean isExplanation() {

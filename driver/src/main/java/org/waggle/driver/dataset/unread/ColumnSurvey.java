@@ -106,7 +106,7 @@ public final class ColumnSurvey implements Serializable {
         if (name.isPromptPart()) {
             return content.isUsual(mayVary ? content.marks() : content.phrases());
         }
-        boolean isText = name.isMetadata()
+        boolean isText = name.isMetadata() && !name.isHeading()
                 ? content.isUsual(content.sentences())
                 : content.isUsual(content.phrases()) || content.isUsual(Math.min(content.lists(), content.marks()));
         return isText && mayVary;

@@ -90,6 +90,11 @@ public record UnreadColumns(
             return Optional.of(WarningKind.AMBIGUOUS_COLUMN.of(unreadReplies(column, content)))
                     .filter(any -> isText || isClassOfText(name, content));
         }
+        if (imitatesEveryCompletion() && (content.isFlag() || (name.isRating() && !name.isMetadata() && !isText))) {
+            return Optional.of(WarningKind.AMBIGUOUS_COLUMN.of(
+                    "SFT would imitate every row, although column %s may mark some as bad, with values such as %s (select the good rows with SQL; to train on all, set task.columns, now %s)"
+                            .formatted(Quote.of(column), content.sample(), roles())));
+        }
         if (isText && sharePrompts) {
             return Optional.of(WarningKind.REPEATED_PROMPTS.of(
                     "nearly all rows share their prompt, and " + unseen(column, content)));
@@ -105,11 +110,12 @@ public record UnreadColumns(
                 .map(path -> WarningKind.AMBIGUOUS_COLUMN.of(unseen(path, survey.contents().get(path))));
     }
 
-    /** In a log of an evaluation, {@code answer} is what some model said. */
+    /** In a log, {@code answer} or {@code response} is what some model said. */
     private Optional<Warning> otherTruth(ColumnSurvey survey) {
-        String answer = settings.columns().getOrDefault(RowTask.ANSWER, "");
+        String answer = imitates ? imitated() : settings.columns().getOrDefault(RowTask.ANSWER, "");
+        ColumnName name = ColumnName.of(answer);
         return survey.contents().entrySet().stream()
-                .filter(any -> answer.strip().equalsIgnoreCase(RowTask.ANSWER) && !settings.hasPreferences())
+                .filter(any -> !answer.isEmpty() && !name.isTruth() && !name.isSolution() && !settings.hasPreferences())
                 .filter(column -> ColumnName.of(column.getKey()).isTruth() && !column.getKey().contains("."))
                 .filter(column -> column.getValue().marks() > 0 && !isRead(column.getKey()))
                 .findFirst()
@@ -130,8 +136,11 @@ public record UnreadColumns(
                         content.sample(),
                         roles(),
                         Quote.of(column),
-                        Quote.of(settings.columns()
-                                .getOrDefault(RowTask.COMPLETION, settings.columns().getOrDefault(RowTask.ANSWER, ""))));
+                        Quote.of(imitated()));
+    }
+
+    private String imitated() {
+        return settings.columns().getOrDefault(RowTask.COMPLETION, settings.columns().getOrDefault(RowTask.ANSWER, ""));
     }
 
     private String unreadReplies(String column, ColumnContent content) {
