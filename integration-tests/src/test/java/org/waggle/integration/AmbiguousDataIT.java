@@ -164,9 +164,9 @@ class AmbiguousDataIT {
         };
 
         assertThat(Waggle.run(command).err())
-                .contains("would not see column context", "warnings.allow=[ambiguous-column]");
+                .contains("would not see column context", "--allow-warnings ambiguous-column");
         Waggle.Outcome allowed =
-                Waggle.run(Stream.concat(Stream.of(command), Stream.of("--set=warnings.allow=[ambiguous-column]"))
+                Waggle.run(Stream.concat(Stream.of(command), Stream.of("--allow-warnings=ambiguous-column"))
                         .toArray(String[]::new));
         assertThat(allowed.code()).as(allowed.err()).isZero();
     }

@@ -23,10 +23,8 @@ final class MergedArguments {
             JsonNode function = Chats.function(tool);
             JsonNode parameters = function.path("parameters");
             if (parameters.path("properties") instanceof ObjectNode properties) {
-                JsonNode stored = properties.deepCopy();
-                removeNulls(properties);
                 // Unless Arrow has filled the schema too, a null for one of its parameters may be the user's own.
-                boolean isFilled = !properties.equals(stored);
+                boolean isFilled = removeNulls(properties);
                 Predicate<String> isForeign = name -> isFilled ? !takesNull(parameters, name) : !properties.has(name);
                 for (ObjectNode call : OpenAiToolCalls.functions(chat)) {
                     if (call.path(OpenAiToolCalls.NAME).equals(function.path(OpenAiToolCalls.NAME))
@@ -41,11 +39,14 @@ final class MergedArguments {
         }
     }
 
-    private static void removeNulls(JsonNode schema) {
-        if (schema instanceof ObjectNode keys) {
-            keys.properties().removeIf(key -> key.getValue().isNull() && !VALUES.contains(key.getKey()));
+    /** Returns whether there was a null to remove. */
+    private static boolean removeNulls(JsonNode schema) {
+        boolean isChanged = schema instanceof ObjectNode keys
+                && keys.properties().removeIf(key -> key.getValue().isNull() && !VALUES.contains(key.getKey()));
+        for (JsonNode part : schema) {
+            isChanged |= removeNulls(part);
         }
-        schema.forEach(MergedArguments::removeNulls);
+        return isChanged;
     }
 
     /** A schema can allow null in many ways, each of which spells the word. */

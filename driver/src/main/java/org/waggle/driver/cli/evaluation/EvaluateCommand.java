@@ -1,6 +1,7 @@
 package org.waggle.driver.cli.evaluation;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -14,6 +15,7 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.WarningsRecipe;
 import org.waggle.common.recipe.resolve.TrainedFormat;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.storage.TextFiles;
@@ -25,6 +27,7 @@ import org.waggle.driver.cli.option.RecipeText;
 import org.waggle.driver.cli.option.SlotsOption;
 import org.waggle.driver.cli.option.SparkOptions;
 import org.waggle.driver.cli.option.TaskFiles;
+import org.waggle.driver.observe.progress.StrictWarnings;
 import org.waggle.driver.run.evaluation.Evaluation;
 import org.waggle.driver.run.evaluation.Measurements;
 import org.waggle.driver.run.evaluation.ModelLoss;
@@ -113,6 +116,12 @@ public final class EvaluateCommand implements Runnable {
     @Mixin
     private SlotsOption slots = new SlotsOption();
 
+    @Option(
+            names = "--allow-warnings",
+            paramLabel = "NAMES",
+            description = "Names of warnings that do not stop the evaluation, separated by commas.")
+    private @Nullable String allowed;
+
     @Spec
     private CommandSpec command;
 
@@ -146,13 +155,19 @@ public final class EvaluateCommand implements Runnable {
         Evaluation.Subject subject = new Evaluation.Subject(model, choice.checkpoint(), loss);
         Evaluation.Inputs inputs = Evaluation.Inputs.of(read, spark.storage(), data(source, folders, read), own);
         // A run has reported on its own data when it began.
-        Log log = inputs.data().isPresent() ? Evaluation.progress() : new DataLog(read.warnings());
+        Log log = inputs.data().isPresent() ? Evaluation.progress() : dataLog(read);
         SortedMap<String, Measurement> measured =
                 Evaluation.run(lazy.context(), inputs, subject, log, StopSignal.never());
         if (measured.isEmpty() && read.evaluators().isEmpty()) {
             throw RunException.input("Cannot evaluate %s: no row is held out (set task.held-out)", source);
         }
         print(measured);
+    }
+
+    /** What would stop a run stops an evaluation too, since its score would be that of other prompts or rows. */
+    private static Log dataLog(Recipe recipe) {
+        return StrictWarnings.enforcing(
+                new WarningsRecipe(false, recipe.warnings().allow()), System.err::println);
     }
 
     private void print(SortedMap<String, Measurement> measured) {
@@ -251,12 +266,7 @@ public final class EvaluateCommand implements Runnable {
         Model model = choice.readFor(inputs.recipe(), spark.storage(), source);
         Evaluation.Subject subject = new Evaluation.Subject(model, 0, Optional.empty());
         SortedMap<String, Measurement> measured = new TreeMap<>();
-        Evaluation.run(
-                        lazy.context(),
-                        inputs,
-                        subject,
-                        new DataLog(inputs.recipe().warnings()),
-                        StopSignal.never())
+        Evaluation.run(lazy.context(), inputs, subject, dataLog(inputs.recipe()), StopSignal.never())
                 .forEach((name, value) -> measured.put(name.substring(FlagRecipe.EVALUATOR.length() + 1), value));
         print(measured);
     }
@@ -280,7 +290,11 @@ public final class EvaluateCommand implements Runnable {
     }
 
     private List<String> overrides() {
-        return slots.after(precision.after(recipes.overrides()));
+        List<String> overrides = new ArrayList<>(recipes.overrides());
+        if (allowed != null) {
+            overrides.add(0, "warnings.allow=[%s]".formatted(allowed));
+        }
+        return slots.after(precision.after(overrides));
     }
 
     private Recipe recipe(String source, RunFolders folders, LazySpark lazy) {

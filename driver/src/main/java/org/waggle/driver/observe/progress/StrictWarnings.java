@@ -8,7 +8,9 @@ import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.message.Term;
 import org.waggle.common.recipe.WarningsRecipe;
+import org.waggle.common.warning.Log;
 import org.waggle.common.warning.RunWarning;
+import org.waggle.common.warning.Warning;
 
 /** Turns the warnings that a recipe forbids into one error. */
 public final class StrictWarnings {
@@ -37,6 +39,22 @@ public final class StrictWarnings {
                                     Term.ALLOW_WARNINGS.of(names),
                                     String.join("\n", WarningList.lines(forbidden, "  "))));
         }
+    }
+
+    /** Returns a log that checks each warning as it comes, for work that has no step before which to check them all. */
+    public static Log enforcing(WarningsRecipe rule, Log log) {
+        return new Log() {
+            @Override
+            public void accept(String line) {
+                log.accept(line);
+            }
+
+            @Override
+            public void warn(Warning warning) {
+                require(rule, List.of(RunWarning.at(0, warning)));
+                log.warn(warning);
+            }
+        };
     }
 
     /** Returns whether a failure was thrown by {@link #require}, so that allowing warnings is its remedy. */
