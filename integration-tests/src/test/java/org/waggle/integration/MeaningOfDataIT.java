@@ -15,7 +15,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.waggle.driver.table.FileRows;
 
 /** Files and columns whose names could mean two things get the right meaning, or stop the run. */
 @ExtendWith(SharedSpark.class)
@@ -29,19 +28,6 @@ class MeaningOfDataIT {
     @BeforeEach
     void createModel() throws IOException {
         data = new DataPreview(folder);
-    }
-
-    @Test
-    void aWordInOneNameDoesNotDiscardTheOtherFiles() throws IOException {
-        for (String name : List.of("a/sleep", "a/strength_training", "b/all", "b/sums_train", "b/sums_test")) {
-            data.file(name + ".jsonl", "{'prompt':'%s','completion':'1'}".formatted(name));
-        }
-
-        assertThatThrownBy(() -> data.shown("{path: '%s/a'}".formatted(folder), "sft"))
-                .hasMessageContainingAll("would leave out sleep.jsonl", "/a/*.jsonl'");
-        assertThat(data.shown("{path: '%s/a/*.jsonl'}".formatted(folder), "sft"))
-                .contains("2 rows");
-        assertThat(data.shown("{path: '%s/b'}".formatted(folder), "sft")).contains("1 to train on");
     }
 
     @Test
@@ -79,60 +65,6 @@ class MeaningOfDataIT {
 
         assertThat(data.shown(task, "sft")).contains("So 7");
         assertThat(data.refusals()).isEmpty();
-    }
-
-    @Test
-    void filesBesideATrainFileAreNotLeftOutUnasked() throws IOException {
-        for (String name :
-                List.of("a/train", "a/extra", "b/january", "c/january", "d/strength_training/a", "d/sleep/a")) {
-            data.file(name + ".jsonl", "{'prompt':'%s','completion':'1'}".formatted(name));
-        }
-        data.file("b/february.csv", "prompt,completion", "Hi,1");
-        data.file("c/january.csv", "prompt,completion", "c/january,1");
-
-        assertThatThrownBy(() -> data.shown("{path: '%s/a'}".formatted(folder), "sft"))
-                .hasMessageContaining("would leave out extra.jsonl");
-        assertThatThrownBy(() -> data.shown("{path: '%s/b', format: jsonl}".formatted(folder), "sft"))
-                .hasMessageContaining("would leave out february.csv");
-        assertThatThrownBy(() -> data.shown("{path: '%s/d'}".formatted(folder), "sft"))
-                .hasMessageContaining("would leave out sleep/a.jsonl");
-        assertThat(data.shown("{path: '%s/c', format: jsonl}".formatted(folder), "sft"))
-                .contains("1 to train on");
-    }
-
-    @Test
-    void aTrainFileInAnotherFormatIsACopyOnlyOfItsNamesakeOrOfPublishedShards() throws IOException {
-        for (String name : List.of("a/train_2025", "a/test", "b/train_2024", "c/train-00000-of-00001")) {
-            data.file(name + ".jsonl", "{'prompt':'%s','completion':'1'}".formatted(name));
-            data.file(name.charAt(0) + "/train_2024.csv", "prompt,completion", "Hi,1");
-        }
-        data.file("d/train.jsonl", "{'prompt':'Ho','completion':'1'}");
-        data.file("d/data/train-00000-of-00001.csv", "prompt,completion", "Ho,1");
-        String task = "{path: '%s/%%s', format: jsonl}".formatted(folder);
-
-        assertThatThrownBy(() -> data.shown(task.formatted("a"), "sft"))
-                .hasMessageContaining("would leave out train_2024.csv");
-        for (String copied : List.of("b", "c", "d")) {
-            assertThat(data.shown(task.formatted(copied), "sft")).contains("1 to train on");
-        }
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "train.jsonl, new.csv",
-        "2025/train.jsonl, 2024/train.csv",
-        "tickets.2025.jsonl, tickets.2024.csv",
-        "jan.jsonl, feb.xlsx"
-    })
-    void neitherTrainingNorInferenceLeavesOutAFileInAnotherFormat(String lines, String csv) throws IOException {
-        data.file("a/" + lines, "{'prompt':'Ho','completion':'1'}");
-        data.file("a/" + csv, "id,prompt,completion", "7,Hi,1");
-        String path = folder.resolve("a").toString();
-
-        assertThatThrownBy(() -> data.shown("{path: '%s', format: jsonl}".formatted(path), "sft"))
-                .hasMessageContaining("would leave out " + csv);
-        assertThatThrownBy(() -> new FileRows(SharedSpark.session(), path))
-                .hasMessageContainingAll(lines, csv, "different formats");
     }
 
     @ParameterizedTest

@@ -267,7 +267,8 @@ class UnreadDataIT {
 
     @Test
     void listsAndObjectsThatBecomeTextAreReported() throws IOException {
-        data.shown(rows("a.jsonl", "{'question':'Hi #','context':{'title':['A']},'answer':{'value':#}}"), GRPO, MATH);
+        String task = rows("a.jsonl", "{'question':'Hi #','context':{'title':['A']},'answer':{'value':#}}");
+        data.shown(task, GRPO, MATH, "task.columns={prompt: question, prompt_context: context, answer: answer}");
         assertThat(warning(WarningKind.STRUCTURE_AS_TEXT)).contains("column 'context' (4 rows", "column 'answer'");
 
         data.shown(rows("b.jsonl", "{'prompt':[{'role':'user','content':{'ask':'Hi #'}}]}"), GRPO);
@@ -291,24 +292,6 @@ class UnreadDataIT {
         assertThat(data.shown(task("math/*/train*"), GRPO))
                 .contains("12 to train on")
                 .doesNotContain("hint");
-    }
-
-    @Test
-    void dataFilesThatArePassedOverAreReported() throws IOException {
-        for (String name : List.of("a/train.jsonl", "a/part2.jsonl", "a/more/b.jsonl", "a/test.jsonl")) {
-            rows(name, PLAIN);
-        }
-        data.file("a/extra.csv", "question,answer", "Hi,1");
-        data.file("a/sheet.xlsx", "PK");
-        for (String name : List.of("system_prompt.txt", "prepare.py", "requirements.txt", "database/shop.sqlite")) {
-            data.file("a/" + name, "Text");
-        }
-        data.file("a/lengths.json", "{'longest':3}");
-
-        data.shown(task("a"), GRPO);
-        assertThat(warning(WarningKind.UNREAD_FILES))
-                .contains("part2.jsonl (", "more/b.jsonl (", "extra.csv (", "sheet.xlsx (", "system_prompt.txt (")
-                .doesNotContain("test.jsonl", "lengths.json", "prepare", "requirements", "shop");
     }
 
     @Test

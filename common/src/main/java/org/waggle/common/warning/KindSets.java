@@ -39,6 +39,7 @@ final class KindSets {
             WarningKind.REWARD_SKIPPED,
             WarningKind.UNKNOWN_ROLES,
             WarningKind.UNREAD_CONFIGURATIONS,
+            WarningKind.UNREAD_FILES,
             WarningKind.PROMPTS_ALSO_HELD_OUT,
             WarningKind.REPEATED_PROMPTS,
             WarningKind.RENDERED_PROMPT_LACKS_PART,

@@ -23,7 +23,7 @@ public enum WarningKind {
     UNREAD_CONFIGURATIONS(
             "A dataset has several configurations and no default, so only the first is read. Give a pattern such as `math/*/train*` to read all, or one configuration's folder."),
     UNREAD_FILES(
-            "A dataset's folder has data files that are in no split that is read, or files of another format. Give a pattern of the files to read, or join them with SQL."),
+            "A dataset's folder has files that may hold rows, but are in no split, in another format or in an archive. Convert or unpack them, and give a pattern of the files to read as the data's path. A pattern also confirms that the others are not needed."),
     PROMPTS_ALSO_HELD_OUT(
             "Most training rows are dropped because the held-out set has their prompt. If the rows differ in what the reward reads, keep them with `task.preprocessing: trl`."),
     MOST_ROWS_DROPPED(
@@ -35,7 +35,7 @@ public enum WarningKind {
     UNAPPLIED_ATTENTION_MASK(
             "Tokenized rows have an `attention_mask` with zeros, which has no role, so the padding is part of the examples. Add `attention_mask: attention_mask` to `task.columns`."),
     STRUCTURE_AS_TEXT(
-            "A list or an object reaches the model as text, usually with its brackets and quotes. Name one item in `task.columns`, as in `answer.0`, give a conversation the role `messages`, or build the text with a template or SQL."),
+            "A list or an object reaches the model as text, usually with its brackets and quotes, or `task.columns` gives a verifier an object to compare as text. Name one item in `task.columns`, as in `answer.0`, give a conversation the role `messages`, or build the text with a template or SQL."),
     REPEATED_PROMPTS(
             "Nearly all rows have the same prompt, although their answers, their tests or an unread text differ. The prompt's column probably holds an instruction, and another one the problem. Name that one in `task.columns`, or join both with a template."),
     UNBALANCED_LABELS(

@@ -15,14 +15,12 @@ public record DataFile(FileStatus status, String name, Use use, String note, Str
     public enum Use {
         TRAIN,
         HELD_OUT,
-        /** Data of another split or configuration. */
+        /** Data of another split or configuration, which the dataset card or the names declare as such. */
         OTHER_SPLIT,
         /** Data of a configuration that is passed over although the one that is read is no default. */
         OTHER_CONFIGURATION,
-
-        /** Data that belong to none of the dataset's configurations. */
+        /** Data that are passed over although they belong to no known split or configuration. */
         UNLISTED,
-
         /** Metadata, or a file of another type. */
         NO_DATA
     }

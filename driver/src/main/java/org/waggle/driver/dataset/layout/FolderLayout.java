@@ -36,6 +36,12 @@ public record FolderLayout(DataFormat format, List<Config> declared) {
      */
     private static final List<String> VARIANTS = List.of("", "_prefs", "_sft");
 
+    /**
+     * Further splits that Hub datasets publish: for another stage of training, without labels, or hh-rlhf's attacks.
+     */
+    private static final Pattern SIDE_SPLIT = Pattern.compile(
+            "(?s)(.*/)?((train_(sft|prefs|gen)|unsupervised|unlabell?ed|prompt)(/data)?-[0-9]{5}-of-|red-team-attempts/).*");
+
     /** Returns the files in the same order, each marked as trained on, held out or skipped. */
     public List<DataFile> assign(List<DataFile> files) {
         List<String> data = files.stream()
@@ -58,7 +64,7 @@ public record FolderLayout(DataFormat format, List<Config> declared) {
                     return split == null
                             ? skipped(file, config)
                             : file.as(
-                                    uses.getOrDefault(split, Use.OTHER_SPLIT),
+                                    uses.getOrDefault(split, unread(file, split, config)),
                                     split.name().isEmpty() ? "" : split.name() + " split",
                                     split.name());
                 })
@@ -92,27 +98,55 @@ public record FolderLayout(DataFormat format, List<Config> declared) {
                 .toList();
     }
 
+    private Use unread(DataFile file, SplitName split, Optional<Config> config) {
+        boolean isDeclared =
+                config.filter(declared::contains).isPresent() && !split.name().isEmpty();
+        return isDeclared
+                        || split.isHeldOut()
+                        || SIDE_SPLIT.matcher(file.name()).matches()
+                ? Use.OTHER_SPLIT
+                : Use.UNLISTED;
+    }
+
     private DataFile skipped(DataFile file, Optional<Config> config) {
         if (isMetadata(file)) {
             return file.as(Use.NO_DATA, "metadata");
         }
-        return format.fits(file.name())
-                ? outside(file, config.orElseThrow())
-                : file.as(Use.NO_DATA, "not " + format.name().toLowerCase(Locale.ROOT));
+        if (format.fits(file.name())) {
+            return outside(file, config.orElseThrow());
+        }
+        // A configuration beside the default one may have another format.
+        String other = config.filter(
+                        chosen -> isDefault(chosen) && chosen.split(file.name()).isEmpty())
+                .flatMap(chosen -> own(file))
+                .map(Config::name)
+                .orElse("");
+        return file.as(Use.NO_DATA, "not " + format.name().toLowerCase(Locale.ROOT), other);
+    }
+
+    private Optional<Config> own(DataFile file) {
+        return declared.stream()
+                .filter(config -> config.split(file.name()).isPresent())
+                .findFirst();
+    }
+
+    private static boolean isDefault(Config config) {
+        return config.isDefault() || DEFAULT_CONFIGS.contains(config.name());
     }
 
     private DataFile outside(DataFile file, Config chosen) {
-        Optional<Config> own = declared.stream()
-                .filter(config -> config.split(file.name()).isPresent())
-                .findFirst();
-        if (own.isPresent() && !chosen.isDefault() && !DEFAULT_CONFIGS.contains(chosen.name())) {
+        Optional<Config> own = own(file);
+        if (own.isPresent() && !isDefault(chosen)) {
             return file.as(
                     Use.OTHER_CONFIGURATION,
                     "configuration " + own.get().name(),
                     own.get().name());
         }
-        // Without a card, each subfolder is a configuration.
-        boolean isListed = own.isPresent() || (declared.isEmpty() && file.name().contains("/"));
+        // Without a card, each subfolder with splits is a configuration.
+        boolean isListed = own.isPresent()
+                || (declared.isEmpty()
+                        && file.name().contains("/")
+                        && SplitName.of(file.name()).kind().isPresent());
         return file.as(isListed ? Use.OTHER_SPLIT : Use.UNLISTED, "not in configuration " + chosen.name());
     }
 

@@ -84,7 +84,7 @@ public record FileSummary(List<String> used, List<String> skipped) {
                 : file;
     }
 
-    static DataFile withReason(DataFile file) {
+    private static DataFile withReason(DataFile file) {
         if (file.use() == DataFile.Use.TRAIN) {
             return file.as(file.use(), "not selected for this run");
         }

@@ -1,47 +1,37 @@
 package org.waggle.driver.dataset.source;
 
-import java.util.Collections;
+import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.hadoop.fs.Path;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
 import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.dataset.layout.DataFile;
 import org.waggle.driver.dataset.layout.DataFile.Use;
 import org.waggle.driver.dataset.layout.FirstRows;
-import org.waggle.driver.dataset.layout.FolderLayout;
 import org.waggle.driver.dataset.layout.SplitName;
 import org.waggle.driver.dataset.schema.Quote;
 import org.waggle.executor.prompt.task.DataFormat;
 import org.waggle.executor.prompt.task.Dataset;
-import org.waggle.executor.prompt.task.RowTask;
 
-/** Reports the files of a text dataset that are passed over though they look like training data. */
+/** Reports the files of a text dataset that are not read although they may hold rows, which stops a new run. */
 public record UnreadFiles(Storage storage, Dataset settings) {
-    private static final Pattern OTHER_DATA = Pattern.compile(
-            "(?is).*(\\.(xls[xmb]?|ods|zip|tar|tgz|7z|xz|avro|orc|feather|pkl)|\\.tar\\.\\w+|train[^/]*\\.txt)");
-
-    /** What describes or builds a dataset. */
-    private static final Pattern ANCILLARY = Pattern.compile(
-            "(?is).*\\.(md|rst|html|bib|cff|png|jpe?g|gif|svg|py|pyc|ipynb|sh|ya?ml|toml|cfg|ini|log|lock|crc|md5|sha\\d*|dvc)"
-                    + "|(.*/)?(requirements[^/]*\\.txt|(makefile|dockerfile|notice|copying|citation|(md5|sha\\d*)sums?)(\\.txt)?)");
-
-    /** Splits for another stage of training, as UltraChat and UltraFeedback have them. */
-    private static final Pattern STAGE = Pattern.compile("train_(sft|prefs|gen)");
-
-    private static final List<String> PROMPT_ROLES =
-            List.of(RowTask.PROMPT, RowTask.MESSAGES, RowTask.TEXT, RowTask.CHOSEN);
+    /** Keywords of held-out splits that also end the names of topics, as in web-dev and unit-testing. */
+    private static final Pattern TOPIC = Pattern.compile("(?i)(?:.*/)?([^/]*\\p{L})[-_ ](?:dev|testing)[./].*");
 
     /**
      * Returns the warnings, given where the rows come from: the training rows first.
      *
-     * @throws RunException if files with the dataset's columns would not be trained on, and may have been meant to be
+     * @throws RunException if a file would be held out for a word that may be part of its topic
      */
     public List<Warning> warnings(List<DataOrigin> origins) {
         if (settings.format() == DataFormat.IMAGES || !(origins.get(0) instanceof DataOrigin.Files)) {
@@ -58,12 +48,16 @@ public record UnreadFiles(Storage storage, Dataset settings) {
                 .toList();
         List<DataFile> trained =
                 rest.stream().filter(file -> file.use() == Use.TRAIN).toList();
-        AmbiguousFiles ambiguous = new AmbiguousFiles(storage, settings, files, trained);
-        ambiguous.refuseUnsplit(rest, this::hasPrompts);
-        ambiguous.refuseTopics();
+        refuseTopics(files, trained);
+        // Like a test split beside a validation split, one in another format is not needed.
+        boolean isSplit = rest.size() < files.size() || files.stream().anyMatch(file -> file.use() == Use.HELD_OUT);
+        List<DataFile> unread = rest.stream()
+                .filter(file -> !isSplit || !SplitName.of(file.name()).isHeldOut())
+                .filter(new RowFiles(storage, settings.format(), settings.columns()::values).among(files))
+                .toList();
         return trained.isEmpty()
                 ? List.of()
-                : Stream.of(configurations(rest, trained.get(0)), skipped(rest, trained))
+                : Stream.of(configurations(rest, trained.get(0)), skipped(unread, files))
                         .flatMap(Optional::stream)
                         .toList();
     }
@@ -71,49 +65,26 @@ public record UnreadFiles(Storage storage, Dataset settings) {
     /**
      * Refuses a folder whose rows are spread over several formats, for inference, which reads all files of one.
      *
-     * @throws RunException if a file in another format may share a column with those that are read, and is no copy
+     * @throws RunException if a file in another format may hold rows
      */
     public static void requireOneFormat(Storage storage, String path, DataFormat format) {
-        Map<Boolean, List<DataFile>> byFormat = new DataFiles(storage, format)
-                .list(path).stream()
-                        .filter(file -> file.status().getLen() > 0
-                                && (format(file).isPresent() || AmbiguousFiles.isOpaqueTable(file)))
-                        .collect(Collectors.partitioningBy(file -> format.fits(file.name())));
-        List<DataFile> read = byFormat.getOrDefault(true, List.of()).stream()
+        List<DataFile> files = new DataFiles(storage, format).list(path);
+        DataFile read = files.stream()
                 .filter(file -> file.use() != Use.NO_DATA)
-                .toList();
-        for (DataFile other : byFormat.getOrDefault(false, List.of())) {
-            if (!read.isEmpty()
-                    && !AmbiguousFiles.isCopy(other, read)
-                    && mayShareColumns(storage, other, read.get(0))) {
-                throw RunException.input(
-                        "Cannot read data %s: %s and %s have rows in different formats (give a pattern of files of one format)",
-                        path, read.get(0).name(), other.name());
-            }
+                .findFirst()
+                .orElseThrow();
+        Supplier<Collection<String>> columns = () -> format == DataFormat.ORC || format == DataFormat.TEXT
+                ? List.of()
+                : new FirstRows(storage, format, read.status()).schema().names();
+        Optional<DataFile> other = files.stream()
+                .filter(file -> file.use() == Use.NO_DATA)
+                .filter(new RowFiles(storage, format, columns).among(files))
+                .findFirst();
+        if (other.isPresent()) {
+            throw RunException.input(
+                    "Cannot read data %s: %s and %s may have rows in different formats (give a pattern of files of one format)",
+                    path, read.name(), other.get().name());
         }
-    }
-
-    private static boolean mayShareColumns(Storage storage, DataFile one, DataFile other) {
-        return AmbiguousFiles.isOpaqueTable(one)
-                || AmbiguousFiles.isOpaqueTable(other)
-                || !Collections.disjoint(columnNames(storage, one), columnNames(storage, other));
-    }
-
-    /** Returns none for a file that has no rows, such as a description in JSON. */
-    private static Set<String> columnNames(Storage storage, DataFile file) {
-        try {
-            return Set.copyOf(new FirstRows(storage, format(file).orElseThrow(), file.status())
-                    .schema()
-                    .names());
-        } catch (RunException e) {
-            return Set.of();
-        }
-    }
-
-    private boolean hasPrompts(DataFile file) {
-        Set<String> columns = columnsIn(file).orElse(Set.of());
-        return PROMPT_ROLES.stream()
-                .anyMatch(role -> columns.contains(settings.columns().getOrDefault(role, "")));
     }
 
     private Optional<Warning> configurations(List<DataFile> files, DataFile trained) {
@@ -131,79 +102,74 @@ public record UnreadFiles(Storage storage, Dataset settings) {
                                 .formatted(
                                         Quote.listed(names),
                                         trained.name(),
-                                        pattern.contains("*/")
-                                                ? ", such as '%s/%s'"
-                                                        .formatted(
-                                                                settings.path().replaceFirst("/$", ""), pattern)
-                                                : "")));
+                                        pattern.contains("*/") ? ", such as " + inFolder(pattern) : "")));
     }
 
-    private Optional<Warning> skipped(List<DataFile> files, List<DataFile> trained) {
-        Set<String> folders = trained.stream().map(UnreadFiles::folder).collect(Collectors.toSet());
-        List<String> names = files.stream()
-                .filter(file -> file.status().getLen() > 0 && looksLikeTrainingData(file, folders))
-                .filter(file -> (folders.contains(folder(file)) && !file.name().endsWith(".json")) || hasColumns(file))
-                .map(file -> "%s (%,d bytes, %s)"
-                        .formatted(
-                                file.name(),
-                                file.status().getLen(),
-                                FileSummary.withReason(file).note()))
-                .toList();
-        return Optional.of(names)
-                .filter(any -> !any.isEmpty())
-                .map(any -> WarningKind.UNREAD_FILES.of(
-                        ("data files that are not read: %s. To train on them, give a pattern of files of one format as the data's"
-                                        + " path, or join them with SQL; otherwise name only the files to read")
-                                .formatted(Quote.listed(names))));
-    }
-
-    /** Beside the training files, any unknown file may matter. Other folders also hold databases, images and code. */
-    private boolean looksLikeTrainingData(DataFile file, Set<String> trainedFolders) {
-        return switch (file.use()) {
-            case UNLISTED -> true;
-            case OTHER_SPLIT ->
-                file.note().isEmpty()
-                        || (!file.group().isEmpty()
-                                && !STAGE.matcher(file.group()).matches()
-                                && !SplitName.of(file.group()).isHeldOut());
-            // An Iceberg table keeps JSON and Avro files in its metadata folder.
-            case NO_DATA ->
-                !settings.format().fits(file.name())
-                        && !FolderLayout.isMetadata(file)
-                        && !("/" + file.name()).contains("/metadata/")
-                        && (format(file).isPresent()
-                                || OTHER_DATA.matcher(file.name()).matches()
-                                || (trainedFolders.contains(folder(file))
-                                        && !ANCILLARY.matcher(file.name()).matches()));
-            default -> false;
-        };
-    }
-
-    /** Whether a file may have rows of this dataset. Side tables and descriptions share no column with it. */
-    private boolean hasColumns(DataFile file) {
-        return columnsIn(file).map(columns -> !columns.isEmpty()).orElse(true);
-    }
-
-    /** Returns the columns with a role that a file has; empty if it cannot be read, unless it is any kind of JSON. */
-    private Optional<Set<String>> columnsIn(DataFile file) {
-        try {
-            return format(file)
-                    .map(format -> new FirstRows(storage, format, file.status()).schema())
-                    .map(schema -> settings.columns().values().stream()
-                            .filter(column -> !schema.sample(column).isMissingNode())
-                            .collect(Collectors.toSet()));
-        } catch (RunException e) {
-            return file.name().endsWith(".json") ? Optional.of(Set.of()) : Optional.empty();
+    private Optional<Warning> skipped(List<DataFile> unread, List<DataFile> files) {
+        if (unread.isEmpty()) {
+            return Optional.empty();
         }
+        String first = unread.get(0).name();
+        List<DataFile> read = Stream.of(Use.TRAIN, Use.HELD_OUT)
+                .flatMap(use -> files.stream().filter(file -> file.use() == use))
+                .toList();
+        String own = read.get(0).name();
+        String reading = settings.format().fits(first)
+                ? "give a pattern as the data's path, such as " + inFolder(like(first, own))
+                : "unpack or convert them into files like " + own;
+        return Optional.of(WarningKind.UNREAD_FILES.of(
+                "files that may hold rows are not read: %s. To train on them, %s; to leave them out, name only the files to read, as in %s"
+                        .formatted(
+                                Quote.listed(unread.stream().map(DataFile::name).toList()),
+                                reading,
+                                inFolder(pattern(read)))));
     }
 
-    static Optional<DataFormat> format(DataFile file) {
-        return Stream.of(DataFormat.JSONL, DataFormat.PARQUET, DataFormat.CSV, DataFormat.ARROW)
-                .filter(format -> format.fits(file.name()))
-                .findFirst();
+    /** Returns a pattern for the files with the depth and the extension of either name. */
+    private static String like(String one, String other) {
+        return alternatives(Stream.of(one, other)
+                .map(name -> name.replaceAll("[^/]+/", "*/").replaceFirst("[^/]+(?=\\.[^./]+$)", "*")));
     }
 
-    private static String folder(DataFile file) {
-        return file.name().substring(0, file.name().lastIndexOf('/') + 1);
+    /** Returns a pattern for files, in which one * stands for the numbers of all parts, shards and partitions. */
+    private static String pattern(List<DataFile> files) {
+        return alternatives(files.stream()
+                .map(file -> file.name().replaceAll("=[^/]*/", "=*/").replaceFirst("-[0-9]{5}[^./]*", "-*")));
+    }
+
+    private static String alternatives(Stream<String> patterns) {
+        List<String> all = patterns.distinct().toList();
+        String shown = all.stream().limit(Quote.ITEMS).collect(Collectors.joining(","));
+        return all.size() == 1 ? shown : "{%s%s}".formatted(shown, all.size() > Quote.ITEMS ? ",…" : "");
+    }
+
+    private String inFolder(String pattern) {
+        return "'%s/%s'".formatted(settings.path().replaceFirst("/$", ""), pattern);
+    }
+
+    /** Refuses a file that would be held out for the last word of its topic. */
+    private void refuseTopics(List<DataFile> files, List<DataFile> trained) {
+        if (!settings.heldOut().paths().contains(settings.path())
+                || trained.stream().anyMatch(file -> !file.group().isEmpty())) {
+            return;
+        }
+        Path root = new DataFiles(storage, settings.format()).root(settings.path());
+        for (DataFile file : files) {
+            String name = DataFiles.name(root, file.status());
+            Matcher topic = TOPIC.matcher(name);
+            if (topic.matches()
+                    && !file.group().isEmpty()
+                    && trained.stream()
+                            .noneMatch(other ->
+                                    DataFiles.name(root, other.status()).contains(topic.group(1)))) {
+                throw RunException.input(
+                        "Cannot infer which files of data %s to train on: %s is named like a held-out split, but no file"
+                                + " like its train split (to train on it, rename it; to hold it out, %s)",
+                        settings.path(),
+                        name,
+                        Term.SET_ADVICE.of(
+                                "task.held-out=" + Storage.shown(file.status().getPath())));
+            }
+        }
     }
 }

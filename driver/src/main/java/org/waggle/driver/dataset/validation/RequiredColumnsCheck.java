@@ -6,19 +6,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.waggle.common.data.Problem;
 import org.waggle.common.spi.Reward;
-import org.waggle.common.storage.CellJson;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.ColumnPath;
 import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.executor.prompt.task.Labels;
 import org.waggle.executor.prompt.task.RowTask;
 import org.waggle.executor.score.OwnRowsOnly;
-import org.waggle.executor.score.reward.answer.AcceptedAnswers;
 
 /** Finds a row's missing columns, and rejects the row if the recipe requires one of them. */
 public record RequiredColumnsCheck(RowTask settings, RequiredColumns required) implements Serializable {
@@ -47,8 +44,8 @@ public record RequiredColumnsCheck(RowTask settings, RequiredColumns required) i
                 && !problem.extra().containsKey(RowTask.COMPLETION)) {
             checkAnswer(row, problem);
         }
-        if (!heldOut && required.reply()) {
-            requireOneCompletion(row);
+        if (settings.hasDetectedColumns()) {
+            new StructuredValues(settings, row, problem).check(required, heldOut);
         }
         if (!heldOut && required.label()) {
             checkLabel(row, problem, RowTask.LABEL, Labels::parse);
@@ -119,36 +116,6 @@ public record RequiredColumnsCheck(RowTask settings, RequiredColumns required) i
                     settings.columns().containsKey(RowTask.MESSAGES)
                             ? "the conversation doesn't end with an assistant message that has text"
                             : lack(row, RowTask.ANSWER));
-        }
-        String column = settings.columns().getOrDefault(RowTask.ANSWER, RowTask.ANSWER);
-        if (settings.hasDetectedColumns()
-                && !AcceptedAnswers.listed(problem.answer()).isEmpty()
-                && ColumnPath.value(row, column).isArray()) {
-            Map<String, String> first = new TreeMap<>(settings.columns());
-            first.put(RowTask.COMPLETION, column + ".0");
-            throw new MissingRole(
-                    "column '%s' is a list, which may hold accepted answers or be the reply itself (to train on its"
-                            + " first item, use %s; to train on the list as JSON, leave out the completion)",
-                    column, ColumnHints.options(first));
-        }
-    }
-
-    /** Texts without labels may be alternatives, or the steps of one reply. */
-    private void requireOneCompletion(JsonNode row) throws BadRow {
-        String column = settings.columns().get(RowTask.COMPLETION);
-        if (column == null || !settings.hasDetectedColumns() || settings.hasLabels()) {
-            return;
-        }
-        JsonNode value = ColumnPath.value(row, column);
-        if (value.isArray()
-                && value.size() > 1
-                && CellJson.parsed(value.path(0)).isTextual()) {
-            Map<String, String> first = new TreeMap<>(settings.columns());
-            first.put(RowTask.COMPLETION, column + ".0");
-            throw new MissingRole(
-                    "column '%s' is a list, which may hold alternatives or the steps of one reply (to train on its"
-                            + " first item, use %s; to join the items, leave out the .0)",
-                    column, ColumnHints.options(first));
         }
     }
 
