@@ -47,8 +47,9 @@ import org.waggle.executor.text.tokenizer.TokenizerFiles;
  * {@code tokenizer.json} and the small files beside them.
  *
  * @param baseRevision commit of an adapter's hub base; empty for the revision in its configuration
+ * @param readsIds whether the model is only given token ids, and so needs no {@code tokenizer_config.json}
  */
-public record ModelFolder(Storage storage, Path folder, String baseRevision) {
+public record ModelFolder(Storage storage, Path folder, String baseRevision, boolean readsIds) {
     /** File name of the model configuration. */
     public static final String CONFIG = "config.json";
 
@@ -72,7 +73,7 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
 
     /** Creates a folder without a pinned base revision: an adapter uses the revision in its own configuration. */
     public ModelFolder(Storage storage, Path folder) {
-        this(storage, folder, "");
+        this(storage, folder, "", false);
     }
 
     /**
@@ -326,7 +327,8 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
             }
         }
         furtherTemplates().forEach(name -> files.put(name, text(name)));
-        return TokenizerFiles.completed(ExportEdits.undone(files, this), folder);
+        Map<String, String> own = ExportEdits.undone(files, this);
+        return readsIds ? TokenizerFiles.completedForIds(own, folder) : TokenizerFiles.completed(own, folder);
     }
 
     /** Returns the files to load the tokenizer from. An adapter without a tokenizer uses that of its base. */

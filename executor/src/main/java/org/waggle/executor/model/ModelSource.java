@@ -182,7 +182,7 @@ public record ModelSource(Storage storage, Path path, Optional<HubId> hub, Strin
 
     /** Returns the model's folder. */
     public ModelFolder folder() {
-        return new ModelFolder(storage, path, baseRevision);
+        return new ModelFolder(storage, path, baseRevision, false);
     }
 
     /** Returns the pinned ids of the model and of an adapter's base, where they come from the hub. */

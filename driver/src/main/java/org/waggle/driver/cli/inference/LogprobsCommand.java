@@ -23,6 +23,7 @@ import org.waggle.executor.engine.TokenScores;
 import org.waggle.executor.model.policy.OpenPolicy;
 import org.waggle.executor.rollout.inference.InferenceGenerator;
 import org.waggle.executor.rollout.inference.InferenceModel;
+import org.waggle.executor.text.tokenizer.TokenizerFiles;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -61,7 +62,7 @@ public final class LogprobsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        InferenceModel saved = precision.applyTo(choice.read(Storages.open(), named.source()));
+        InferenceModel saved = precision.applyTo(choice.readForIds(Storages.open(), named.source()));
         return InferencePlan.of(saved, SharedGpu.ofCommand(gpu.ofThisProcess(), new SparkConf()))
                 .run(MemoryAdvice.SCORING_COMMAND, () -> scoreLines(saved));
     }
@@ -73,10 +74,9 @@ public final class LogprobsCommand implements Callable<Integer> {
         return 0;
     }
 
-    private static ObjectNode scored(OpenPolicy model, JsonLine line) {
-        int[] ids = line.fields().hasNonNull(IDS)
-                ? ids(line, model.spec().text().vocabulary())
-                : line.tokens(model.tokenizer());
+    private ObjectNode scored(OpenPolicy model, JsonLine line) {
+        int[] ids =
+                line.fields().hasNonNull(IDS) ? ids(line, model.spec().text().vocabulary()) : tokens(model, line);
         int max = model.spec().text().maxPositions();
         if (ids.length < 1 || ids.length > max) {
             throw RunException.input(
@@ -97,6 +97,11 @@ public final class LogprobsCommand implements Callable<Integer> {
         add(shown.putArray("logp"), scores.logp(), ids.length - 1);
         add(shown.putArray("entropy"), scores.entropy(), ids.length);
         return shown;
+    }
+
+    private int[] tokens(OpenPolicy model, JsonLine line) {
+        TokenizerFiles.requireConfig(model.spec().files(), named.source());
+        return line.tokens(model.tokenizer());
     }
 
     private static int[] ids(JsonLine line, int vocabulary) {

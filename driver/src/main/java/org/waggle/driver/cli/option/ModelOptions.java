@@ -47,6 +47,11 @@ public final class ModelOptions {
         return loader(storage, source).read(source, choice()).in(quantization);
     }
 
+    /** Reads a model like {@link #read}, but accepts one that can only be given token ids. */
+    public InferenceModel readForIds(Storage storage, String source) {
+        return loader(storage, source).readForIds(source, choice()).in(quantization);
+    }
+
     /** Reads a model like {@link #read}, with the recipe's prompt settings, for the recipe's evaluators. */
     public Model readFor(Recipe recipe, Storage storage, String source) {
         Model model = loader(storage, source).readFor(recipe, source, choice());

@@ -90,6 +90,27 @@ class LogprobsCommandTest {
                 .hasSize(JSON.readTree(lines[0]).get("ids").size() - 1);
     }
 
+    @Test
+    void onlyIdsDoWithoutTheTokenizersConfig(@TempDir Path folder) throws IOException {
+        Path model = MODELS.resolve("llama-tied");
+        for (String file : List.of("config.json", "model.safetensors", "tokenizer.json")) {
+            Files.copy(model.resolve(file), folder.resolve(file));
+        }
+        String ids = "{\"ids\": [5, 8, 13]}\n";
+
+        assertThat(logprobs(folder, ids).out())
+                .contains("logp")
+                .isEqualTo(logprobs(model, ids).out());
+        assertThat(List.of(
+                        logprobs(folder, "{\"text\": \"ab\"}\n"),
+                        Said.to("", "generate", folder.toString(), "ab"),
+                        Said.to("", "export", folder.toString(), "--out=" + folder.resolve("out"))))
+                .allSatisfy(said -> {
+                    assertThat(said.code()).isEqualTo(2);
+                    assertThat(said.err()).contains("it has no tokenizer_config.json");
+                });
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

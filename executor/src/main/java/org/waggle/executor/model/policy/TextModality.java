@@ -25,6 +25,7 @@ import org.waggle.executor.prompt.Prompts;
 import org.waggle.executor.prompt.TokenizerEdits;
 import org.waggle.executor.prompt.image.ProcessorEdits;
 import org.waggle.executor.text.tokenizer.Tokenizer;
+import org.waggle.executor.text.tokenizer.TokenizerFiles;
 
 /** The behavior of language models and classifiers. */
 record TextModality(TextShape shape) implements Modality {
@@ -112,7 +113,9 @@ record TextModality(TextShape shape) implements Modality {
             return prompts.encoded(TokenizerCache.encoderFormat(spec, ClassifierConfig.of(spec.files())));
         }
         // Rejects a decoder without an EOS token when it is opened, not in its first step.
-        prompts.tokenizer().endOfSequence();
+        if (!TokenizerFiles.lackConfig(spec.files())) {
+            prompts.tokenizer().endOfSequence();
+        }
         if (shape.hasLmHead()) {
             return prompts;
         }

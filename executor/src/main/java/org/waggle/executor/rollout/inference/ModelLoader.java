@@ -35,7 +35,16 @@ public record ModelLoader(Storage storage) {
      * @throws RunException if it is missing or damaged
      */
     public InferenceModel read(String source, ModelChoice choice) {
+        return read(source, new RunFolders(storage).modelFolder(source, choice));
+    }
+
+    /** As {@link #read(String, ModelChoice)}, for a model that may be given nothing but token ids. */
+    public InferenceModel readForIds(String source, ModelChoice choice) {
         ModelFolder found = new RunFolders(storage).modelFolder(source, choice);
+        return read(source, new ModelFolder(storage, found.folder(), found.baseRevision(), true));
+    }
+
+    private InferenceModel read(String source, ModelFolder found) {
         Path folder = found.folder();
         Model model = found.model(folder.getName(), new PromptRecipe.Plain());
         if (model.spec().isBaseEncoder()) {

@@ -23,6 +23,9 @@ public final class TokenizerFiles {
             VocabularyFiles.VOCABULARY,
             VocabularyFiles.MERGES);
 
+    /** Stands for the absent config of a model that reads only token ids. No folder is ever written with it. */
+    private static final String ABSENT_CONFIG = "{\"waggle_absent\": true}";
+
     private TokenizerFiles() {}
 
     /**
@@ -49,6 +52,16 @@ public final class TokenizerFiles {
      * @throws RunException if either tokenizer file is missing and cannot be derived
      */
     public static Map<String, String> completed(Map<String, String> files, Object folder) {
+        Map<String, String> all = completedForIds(files, folder);
+        requireConfig(all, folder);
+        return all;
+    }
+
+    /**
+     * As {@link #completed}, for a model that is given token ids. Those do not depend on {@code tokenizer_config.json},
+     * which may therefore be missing.
+     */
+    public static Map<String, String> completedForIds(Map<String, String> files, Object folder) {
         Map<String, String> all = new TreeMap<>(files);
         TokenizerClass.of(files).filter(type -> !isSelfContained(type, files)).ifPresent(type -> {
             configWithDefaults(type, files).ifPresent(config -> all.put(Tokenizer.CONFIG_FILE, config));
@@ -60,10 +73,27 @@ public final class TokenizerFiles {
                             + " write it with transformers: AutoTokenizer.from_pretrained(MODEL).save_pretrained(FOLDER))",
                     folder, Tokenizer.RULES_FILE);
         }
-        if (!all.containsKey(Tokenizer.CONFIG_FILE)) {
-            throw RunException.input("Cannot read model %s: it has no %s", folder, Tokenizer.CONFIG_FILE);
-        }
+        all.putIfAbsent(Tokenizer.CONFIG_FILE, ABSENT_CONFIG);
         return all;
+    }
+
+    /** Returns whether completed files can only serve a model that is given token ids. */
+    public static boolean lackConfig(Map<String, String> files) {
+        return ABSENT_CONFIG.equals(files.get(Tokenizer.CONFIG_FILE));
+    }
+
+    /**
+     * Validates that completed files can tokenize text.
+     *
+     * @throws RunException if they {@link #lackConfig}, which may add special tokens and a chat template
+     */
+    public static void requireConfig(Map<String, String> files, Object folder) {
+        if (lackConfig(files)) {
+            throw RunException.input(
+                    "Cannot read model %s: it has no %s (text needs its special tokens and chat template; copy it from"
+                            + " the original model)",
+                    folder, Tokenizer.CONFIG_FILE);
+        }
     }
 
     /**
