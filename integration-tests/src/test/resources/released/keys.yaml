@@ -173,6 +173,7 @@ environment.trl.timeout-seconds: always
 environment.trl.tools: always
 environment.trl.workers: 1
 episode.malformed-calls: observe
+episode.max-context-tokens: 0
 episode.max-observation-tokens: always
 episode.max-prompt-tokens: always
 episode.max-turn-tokens: always

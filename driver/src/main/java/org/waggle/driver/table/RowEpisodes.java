@@ -18,13 +18,14 @@ import org.waggle.executor.rollout.inference.EpisodeRunner;
 
 /** Runs the episodes of each row. An episode's last turn is its answer. */
 record RowEpisodes(Requests requests, SamplingSettings settings, EpisodeRunner runner) implements RowsWithColumns.Work {
-    /** Prepares an environment, given as {@link EnvironmentSpec#read} takes it, for the executors. */
-    static EpisodeRunner runner(SparkContext context, String spec) {
+    /** Prepares an environment for the executors. */
+    static EpisodeRunner runner(SparkContext context, RowEnvironment environment, SamplingSettings settings) {
         RunResolutionContext resolution = new RunResolutionContext(HadoopSettings.storage(context), context.getConf());
         // Never closed: the session is the caller's, and the rows are computed later.
         LazySpark spark = new LazySpark(() -> JavaSparkContext.fromSparkContext(context), line -> {});
         try {
-            return EnvironmentSpec.read(resolution, "environment", spec, List.of())
+            return environment
+                    .limited(EnvironmentSpec.read(resolution, "environment", environment.spec(), List.of()), settings)
                     .preparedOn(spark.context())
                     .runner(spark);
         } finally {

@@ -147,7 +147,7 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
         return model.spec().text().maxPositions();
     }
 
-    /** Returns the default limit on the total tokens of an episode's turns and observations. */
+    /** Returns the default {@code max-tokens} of an episode. */
     public int episodeTokens() {
         return EpisodeRunner.defaultMaxTokens(model.spec());
     }
@@ -205,8 +205,7 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
     /**
      * Runs an episode for each row. Appends its last turn or the reason why it has no answer, and its transcript.
      *
-     * @param settings {@code max-tokens} bounds an episode's turns and observations together
-     * @param environment as {@link EnvironmentSpec#read} takes it
+     * @param settings {@code max-tokens} bounds an episode's turns together
      * @throws RunException as {@link #answered} does, for an invalid environment, or if the model has no chat template
      */
     public Dataset<Row> played(
@@ -215,9 +214,9 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
             String output,
             SamplingSettings settings,
             RowSampling draws,
-            String environment) {
+            RowEnvironment environment) {
         EpisodeRunner runner = SparkSessions.within(
-                table.sparkSession(), () -> RowEpisodes.runner(context(table).sc(), environment));
+                table.sparkSession(), () -> RowEpisodes.runner(context(table).sc(), environment, settings));
         runner.validate(model.spec(), settings);
         requireVariety(settings, draws);
         InferenceHints.printIgnored(model.spec(), settings);

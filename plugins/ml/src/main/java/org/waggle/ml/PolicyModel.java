@@ -23,6 +23,7 @@ import org.waggle.common.warning.RunWarning;
 import org.waggle.driver.run.resolve.SamplerSpec;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.table.ModelWarnings;
+import org.waggle.driver.table.RowEnvironment;
 import org.waggle.driver.table.RowSampling;
 import org.waggle.driver.table.TableModel;
 import org.waggle.driver.table.TrainedColumns;
@@ -330,7 +331,7 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
                     output,
                     sampling(trained, model.episodeTokens(), stop),
                     draws,
-                    getOrDefault(environment));
+                    new RowEnvironment(getOrDefault(environment), isSet(maxTokens())));
         }
         if (getOrDefault(environment).isEmpty()
                 && getOrDefault(replyCol).isEmpty()

@@ -6,6 +6,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.waggle.common.data.Choice;
 import org.waggle.common.data.Precision;
 import org.waggle.common.data.Records;
@@ -57,6 +58,7 @@ record RecipeDefaults(RecipeSchema schema, RecordReader records, ResolutionConte
         followGpusInPrecision(recipe);
         followAutomaticLanes(recipe);
         new CompletionLengths(choices, settings.of(Setting.MAX_TOKENS).map(SetOption::value)).adjust();
+        new EpisodeContext(choices).open();
         new ImpliedDefaults(choices, settings).apply();
         new StopTokens(choices).adjust();
         if (nodes != null) {
@@ -110,16 +112,21 @@ record RecipeDefaults(RecipeSchema schema, RecordReader records, ResolutionConte
         Map<Choice, String> open = new EnumMap<>(FITTED);
         open.values().removeIf(key -> !choices.wasDecided("engine." + key));
         boolean choosesCache = open.containsKey(Choice.SLOTS) && recipe.engine().kvCacheMib() == 0;
-        if (open.isEmpty() || !context.cluster().hasGpus()) {
-            return pinned;
+        boolean choosesEngine = !open.isEmpty() && context.cluster().hasGpus();
+        UnaryOperator<Recipe> fitted =
+                each -> choosesEngine ? Records.with(each, "engine", context.fitted(each, open.keySet())) : each;
+        Recipe sized = new EpisodeContext(choices).fitted(recipe, fitted);
+        EngineRecipe engine = fitted.apply(sized).engine();
+        Recipe finished = Records.with(Records.with(pinned, "episodes", sized.episodes()), "engine", engine);
+        if (!choosesEngine) {
+            return finished;
         }
-        EngineRecipe engine = context.fitted(recipe, open.keySet());
         open.forEach((choice, key) -> context.decided(
                 "engine." + key, String.valueOf(Records.values(engine).get(key)), choice.meaning()));
         if (choosesCache && engine.kvCacheMib() > 0) {
             context.decided(KV_CACHE, String.valueOf(engine.kvCacheMib()), "as much as fits the GPU");
         }
-        return Records.with(pinned, "engine", engine);
+        return finished;
     }
 
     /** Resolves a standalone recipe fragment. */

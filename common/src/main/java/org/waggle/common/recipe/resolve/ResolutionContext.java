@@ -111,6 +111,11 @@ public interface ResolutionContext {
     /** Returns the engine settings, with those in {@code open} changed until the run fits in GPU memory. */
     EngineRecipe fitted(Recipe recipe, Set<Choice> open);
 
+    /** Returns whether a recipe fits the executors' memory and its teachers' contexts; true if they are unknown. */
+    default boolean fits(Recipe recipe) {
+        return true;
+    }
+
     /**
      * Receives each resolved key's path, YAML value and rule. A later call for the same key supersedes an earlier one.
      */

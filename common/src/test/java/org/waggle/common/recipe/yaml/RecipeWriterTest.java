@@ -58,6 +58,7 @@ class RecipeWriterTest {
               max-turn-tokens: 0
               max-observation-tokens: 256
               max-prompt-tokens: 2048
+              max-context-tokens: 0
               malformed-calls: observe
             rewards:
               correct: exact-match

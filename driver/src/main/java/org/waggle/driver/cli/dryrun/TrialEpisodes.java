@@ -128,6 +128,7 @@ public record TrialEpisodes(OptionalInt count, Storage storage, Log log) {
                         turnTokens, SHORT_TURN_WORK / model.shape().layout().size()),
                 limits.maxObservationTokens(),
                 limits.maxPromptTokens(),
+                limits.maxContextTokens(),
                 limits.malformedCalls());
     }
 

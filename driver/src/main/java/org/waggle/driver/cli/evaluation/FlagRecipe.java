@@ -58,7 +58,9 @@ record FlagRecipe(
         Map<String, Reward> rewards = new TreeMap<>(read.rewards());
         rewards.putAll(flags.guide(context));
         Recipe recipe = Records.with(read.withRewards(rewards), "evaluators", Map.of(EVALUATOR, evaluator));
-        return environment.map(named -> playing(recipe, named)).orElseGet(() -> Evaluation.Inputs.of(recipe));
+        return environment
+                .map(named -> playing(recipe, flags.limited(named, settings)))
+                .orElseGet(() -> Evaluation.Inputs.of(recipe));
     }
 
     private String otherKeys(SamplingSettings settings, Optional<Sampler> search) {

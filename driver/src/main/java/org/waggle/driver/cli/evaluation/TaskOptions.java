@@ -30,6 +30,7 @@ import org.waggle.driver.cli.option.ModelOptions;
 import org.waggle.driver.cli.option.RecipeOptions;
 import org.waggle.driver.cli.option.TimeoutOption;
 import org.waggle.driver.cli.option.YamlArgument;
+import org.waggle.driver.run.resolve.EnvironmentSpec;
 import org.waggle.driver.run.resolve.RunResolutionContext;
 import org.waggle.driver.run.resolve.SamplerSpec;
 import org.waggle.driver.train.phase.PhasePlugin;
@@ -157,6 +158,10 @@ final class TaskOptions {
             EpisodeRunner.requireChatTemplate(model.spec());
         }
         return chat || !system.isEmpty() || environment.isGiven() ? model.chat(system, Map.of()) : model;
+    }
+
+    EnvironmentSpec limited(EnvironmentSpec named, SamplingSettings settings) {
+        return sampling.limited(named, settings);
     }
 
     boolean hasSampler() {

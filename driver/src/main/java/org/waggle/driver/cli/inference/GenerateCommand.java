@@ -258,7 +258,7 @@ public final class GenerateCommand implements Callable<Integer> {
             Seed draws = new Seed(seed).at("generate");
             SamplingSettings settings = sampling.ofEpisodes(saved, 0);
             open.generation().ignoredBy(settings).ifPresent(ModelOptions::printHint);
-            EpisodeRunner runner = named.runner(spark);
+            EpisodeRunner runner = sampling.limited(named, settings).runner(spark);
             printEpisodes(guided(
                     plan,
                     runner.environment().component(),

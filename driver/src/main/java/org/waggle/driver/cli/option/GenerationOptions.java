@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.recipe.resolve.CompletionLimits;
+import org.waggle.driver.run.resolve.EnvironmentSpec;
 import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.unread.GenerationSettings;
 import org.waggle.executor.rollout.inference.EpisodeRunner;
@@ -47,9 +48,10 @@ public final class GenerationOptions {
     @Option(
             names = "--max-tokens",
             paramLabel = "N",
-            description = "Maximum completion length in tokens (default: the model's, else 256, limited by the context"
-                    + " length). In an episode, of all turns and observations (default: 1024, at most half the"
-                    + " context). For a diffusion model, the denoising steps.")
+            description =
+                    "Maximum completion length in tokens (default: the model's, else 256, limited by the context"
+                            + " length). In an episode, of all turns (default: 1024, at most half the context), and if"
+                            + " stated, of the observations too unless episodes.max-context-tokens is set. For a diffusion model, the denoising steps.")
     private @Nullable Integer maxTokens;
 
     @Option(
@@ -75,12 +77,19 @@ public final class GenerationOptions {
 
     /**
      * Returns the sampling settings for multi-turn episodes, with {@code usual} as the fallback temperature. Ignores
-     * the model's own completion limit, which leaves no room for the environment's observations.
+     * the model's own completion limit, which is that of a single turn.
      */
     public SamplingSettings ofEpisodes(InferenceModel model, double usual) {
         Optional<CompletionLimits> trained = model.limitsOfEpisodes();
         int length = trained.map(CompletionLimits::maxTokens).orElse(EpisodeRunner.defaultMaxTokens(model.spec()));
         return withLimits(GenerationSettings.of(model.spec().files()), length, trained, usual);
+    }
+
+    /** Returns an environment with the limits that suit the settings from {@link #ofEpisodes}. */
+    public EnvironmentSpec limited(EnvironmentSpec environment, SamplingSettings settings) {
+        return maxTokens == null
+                ? environment.withUsualLength(settings.maxTokens())
+                : environment.withStatedLength(maxTokens);
     }
 
     /**

@@ -181,6 +181,12 @@ public final class PlacedRun {
                 .map(run -> new PlacedRun(run, conf, executors, hardware));
     }
 
+    /** Returns whether the executors have the memory for the run, even if a micro-batch holds its longest item. */
+    public boolean fits() {
+        return new MemoryCheck(withLongestItem())
+                .results().stream().allMatch(result -> result.advice().isEmpty());
+    }
+
     /** Returns the run with its longest item as a micro-batch, which only the plan for a GPU counts by itself. */
     PlacedRun withLongestItem() {
         return device.isGpu() ? this : new PlacedRun(given.withLongestItem(), conf, executors, hardware);

@@ -36,8 +36,8 @@ public record ScoringContexts(Recipe recipe, Storage storage, Function<String, P
                         ? (PhaseRecipe) Records.with((Record) phase, "task", measured(phase.task(), phase.name()))
                         : phase)
                 .toList();
-        // An episode's opening has at least its row, and seldom reaches its limit.
-        EpisodeRecipe episodes = Records.with(recipe.episodes(), "max-prompt-tokens", longest(""));
+        // An episode's opening has at least its row, and neither it nor the observations often reach their limit.
+        EpisodeRecipe episodes = Records.with(recipe.episodes().withContext(0), "max-prompt-tokens", longest(""));
         Recipe measured = Records.with(Records.with(recipe, "phases", phases), "episodes", episodes)
                 .withTask(measured(recipe.task(), ""));
         List<String> ofRewards = recipe.failedRewards() == FailedReward.STOP

@@ -9,8 +9,10 @@ import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Components;
 import org.waggle.common.recipe.EnvironmentRecipe;
+import org.waggle.common.recipe.EpisodeRecipe;
 import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.recipe.yaml.RecipeKeys;
+import org.waggle.common.recipe.yaml.YamlPath;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.spi.Environment;
 import org.waggle.common.storage.Storage;
@@ -29,8 +31,9 @@ import org.waggle.executor.score.environment.PythonEnvironment;
  * An environment that the user names for use outside a training run.
  *
  * @param run the run that it comes from, whose stored code and tables it uses
+ * @param hasContext whether its user or its run has settled {@link EpisodeRecipe#maxContextTokens}
  */
-public record EnvironmentSpec(EnvironmentRecipe recipe, Optional<RunFolder> run, Storage storage) {
+public record EnvironmentSpec(EnvironmentRecipe recipe, Optional<RunFolder> run, Storage storage, boolean hasContext) {
     /**
      * Reads an environment.
      *
@@ -50,15 +53,37 @@ public record EnvironmentSpec(EnvironmentRecipe recipe, Optional<RunFolder> run,
                             .resolve(new RecipeReader(components)
                                     .environment(spec + "/recipe.yaml", runs.recipe(spec), overrides)),
                     Optional.of(runs.open(spec)),
-                    context.storage());
+                    context.storage(),
+                    true);
         }
         String source = isFile(spec) ? spec : name;
-        EnvironmentRecipe read = new RecipeReader(components, context)
-                .environment(source, isFile(spec) ? text(context.storage(), spec) : spec, overrides);
+        String yaml = isFile(spec) ? text(context.storage(), spec) : spec;
+        EnvironmentRecipe read = new RecipeReader(components, context).environment(source, yaml, overrides);
         if (read.environment() instanceof Environment.None) {
             throw missing(source);
         }
-        return new EnvironmentSpec(read, Optional.empty(), context.storage());
+        boolean hasContext = YamlPath.at(RecipeReader.parsed(source, yaml), "episodes." + EpisodeRecipe.CONTEXT)
+                .isPresent();
+        return new EnvironmentSpec(read, Optional.empty(), context.storage(), hasContext);
+    }
+
+    /** Returns the environment for a default {@code max-tokens}, which observations must not use up. */
+    public EnvironmentSpec withUsualLength(int maxTokens) {
+        return hasContext ? this : withContext(recipe.episodes().usualContext(maxTokens));
+    }
+
+    /** Returns the environment for a stated {@code max-tokens}, which a run's context must not cut short. */
+    public EnvironmentSpec withStatedLength(int maxTokens) {
+        int own = recipe.episodes().maxContextTokens();
+        return run.isEmpty() || own == 0
+                ? this
+                : withContext(Math.max(own, recipe.episodes().leastContext(maxTokens)));
+    }
+
+    private EnvironmentSpec withContext(int tokens) {
+        EpisodeRecipe limits = recipe.episodes().withContext(tokens);
+        return new EnvironmentSpec(
+                new EnvironmentRecipe(recipe.environment(), limits, recipe.engine()), run, storage, true);
     }
 
     private static RunException missing(String source) {
@@ -95,7 +120,7 @@ public record EnvironmentSpec(EnvironmentRecipe recipe, Optional<RunFolder> run,
 
     /** Sends the environment's files to the executors and returns a spec for use there. */
     public EnvironmentSpec preparedOn(JavaSparkContext spark) {
-        return new EnvironmentSpec(new ClusterResources(spark, code()).prepare(recipe), run, storage);
+        return new EnvironmentSpec(new ClusterResources(spark, code()).prepare(recipe), run, storage, hasContext);
     }
 
     /** Returns the environment's Python code, keyed by its file name in the recipe. */

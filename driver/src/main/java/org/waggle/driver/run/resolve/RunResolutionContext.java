@@ -42,6 +42,9 @@ import org.waggle.driver.dataset.source.FileSchemaInference;
 import org.waggle.driver.dataset.source.ReadingModel;
 import org.waggle.driver.dataset.source.TableSchemaInference;
 import org.waggle.driver.run.memory.GpuFit;
+import org.waggle.driver.run.memory.Hardware;
+import org.waggle.driver.run.memory.PlacedRun;
+import org.waggle.driver.run.memory.estimate.ReferencePlan;
 import org.waggle.driver.run.memory.estimate.RunMemory;
 import org.waggle.driver.spark.GpuSize;
 import org.waggle.driver.spark.RunningCluster;
@@ -260,9 +263,25 @@ public final class RunResolutionContext implements ResolutionContext {
     }
 
     private EngineRecipe fit(Recipe recipe, Set<Choice> open) {
-        long reported = GpuSize.isAssumed(settings) ? executors.gpuBytes() : 0;
-        return GpuFit.of(reported > 0 ? reported : GpuSize.fromSettings(settings), settings, recipe.engine())
+        return GpuFit.of(gpuBytes(), settings, recipe.engine())
                 .engine(RunMemory.of(recipe, storage).onGpusOf(settings), open);
+    }
+
+    private long gpuBytes() {
+        long reported = GpuSize.isAssumed(settings) ? executors.gpuBytes() : 0;
+        return reported > 0 ? reported : GpuSize.fromSettings(settings);
+    }
+
+    @Override
+    public boolean fits(Recipe recipe) {
+        Hardware hardware = Hardware.here(cluster().hasGpus() ? gpuBytes() : 0);
+        return new ReferencePlan(recipe, storage).findError().isEmpty()
+                && new PlacedRun(
+                                RunMemory.of(recipe, storage),
+                                settings,
+                                cluster().executors(),
+                                hardware)
+                        .fits();
     }
 
     @Override

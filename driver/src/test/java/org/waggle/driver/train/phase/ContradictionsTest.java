@@ -137,7 +137,7 @@ class ContradictionsTest {
                                         "folder", new PromptRecipe.Plain(), new AdapterRecipe.None(), List.of())),
                         task,
                         new Environment.None(),
-                        new EpisodeRecipe(10, 0, 256, 2048, MalformedCalls.OBSERVE),
+                        new EpisodeRecipe(10, 0, 256, 2048, 0, MalformedCalls.OBSERVE),
                         rewards,
                         Map.of("held-out", new PassAtK(10, 1, List.of(1), channel, 1, SAMPLING)),
                         new ValidationRecipe(

@@ -33,14 +33,21 @@ final class EpisodeBatch {
     private final Generator generator;
     private final Prompts prompts;
     private final int maxPromptTokens;
+    private final int maxEpisodeTokens;
     private final Map<IntBuffer, int[]> sharedPrompts = new ConcurrentHashMap<>();
     private final AtomicInteger expected = new AtomicInteger();
     private final CompletableFuture<Boolean> gathered = new CompletableFuture<>();
 
-    EpisodeBatch(Generator generator, Prompts prompts, int maxPromptTokens) {
+    EpisodeBatch(Generator generator, Prompts prompts, int maxPromptTokens, int maxEpisodeTokens) {
         this.generator = generator;
         this.prompts = prompts;
         this.maxPromptTokens = maxPromptTokens;
+        this.maxEpisodeTokens = maxEpisodeTokens;
+    }
+
+    /** Returns the most tokens that a sequence may have, with its prompt. */
+    int maxEpisodeTokens() {
+        return maxEpisodeTokens;
     }
 
     Prompts prompts() {

@@ -19,6 +19,7 @@ import org.waggle.common.spi.Episode;
 import org.waggle.common.spi.Sampler;
 import org.waggle.executor.call.guard.Guarded;
 import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.SlotPlanner;
 import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.rollout.CollectedRollout;
 import org.waggle.executor.rollout.GroupSampler;
@@ -28,7 +29,7 @@ import org.waggle.executor.rollout.OpenedTags;
  * Samples each completion as an episode. Only sampled tokens are trained; all others have log-probability and entropy
  * 0. A failed episode is returned with {@link Completion#EPISODE_FAILURE}, which the scoring stage acts on.
  *
- * @param settings {@code max-tokens} bounds an episode's turns and observations together
+ * @param settings {@code max-tokens} bounds an episode's turns together; see {@link EpisodeRecipe#maxContextTokens}
  * @param concurrency episodes that are open at once
  */
 public record Episodes(
@@ -50,14 +51,26 @@ public record Episodes(
     }
 
     @Override
+    public SlotPlanner.Demand demand(ModelSpec model, List<Sampler.Request> requests) {
+        return new SlotPlanner.Demand(maxSequences(requests), longestPrompt(model, requests), longestEpisode(model));
+    }
+
+    private int longestEpisode(ModelSpec model) {
+        return limits.longestEpisode(model.text().maxPositions(), settings.maxTokens());
+    }
+
+    @Override
     public List<Group> sample(ModelSpec model, CollectedRollout rollout, List<Group> groups) {
         environment.callWithoutTimeout("before the first episode", it -> {
             it.prepare();
             return true;
         });
         List<Sampler.Request> requests = rollout.requests();
-        EpisodeBatch batch =
-                new EpisodeBatch(rollout.generator(), TokenizerCache.prompts(model), longestPrompt(model, requests));
+        EpisodeBatch batch = new EpisodeBatch(
+                rollout.generator(),
+                TokenizerCache.prompts(model),
+                longestPrompt(model, requests),
+                longestEpisode(model));
         List<Supplier<Played>> episodes = new ArrayList<>();
         requests.forEach(request -> IntStream.range(0, request.samples())
                 .forEach(i -> episodes.add(() -> play(batch, request, request.firstSample() + i))));

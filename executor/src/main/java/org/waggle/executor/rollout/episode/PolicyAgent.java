@@ -29,7 +29,8 @@ final class PolicyAgent implements Agent, AutoCloseable {
     private final Seed seed;
     private final List<SampledTurn> turns = new ArrayList<>();
     private int[] prompt = {};
-    private int length;
+    private int written;
+    private int observed;
     private @Nullable EpisodeFormat format;
     private Generator.@Nullable Sequence sequence;
 
@@ -59,19 +60,29 @@ final class PolicyAgent implements Agent, AutoCloseable {
     @Override
     public Optional<Action> act(List<Observation> observations) {
         int[] bridge = turns.isEmpty() ? new int[0] : bridge(observations);
-        int room = settings.maxTokens() - length - bridge.length;
-        if (room < 1) {
+        int room = capacity() - written - observed - bridge.length;
+        if (room < 1 || written >= settings.maxTokens()) {
             return Optional.empty();
         }
         CompletableFuture<Completion> turn = new CompletableFuture<>();
         Objects.requireNonNull(sequence)
-                .next(bridge, within(room), seed.at("turn").at(turns.size()), turn::complete);
+                .next(
+                        bridge,
+                        within(Math.min(room, settings.maxTokens() - written)),
+                        seed.at("turn").at(turns.size()),
+                        turn::complete);
         batch.arrived();
         Completion sampled = Background.await(turn);
         turns.add(new SampledTurn(bridge, sampled));
-        length += bridge.length + sampled.length();
+        written += sampled.length();
+        observed += bridge.length;
         Action action = format().action(sampled.tokens(), sampled.text());
         return Optional.of(limits.malformedCalls().applied(action, sampled.text()));
+    }
+
+    /** Returns the most tokens of all turns and observations together. */
+    private int capacity() {
+        return limits.maxContextTokens() == 0 ? settings.maxTokens() : batch.maxEpisodeTokens() - prompt.length;
     }
 
     private int[] bridge(List<Observation> observations) {
@@ -98,8 +109,8 @@ final class PolicyAgent implements Agent, AutoCloseable {
 
     @Override
     public Observation truncated(Observation observation) {
-        // An observation above max-tokens ends the episode unseen, so that cut only bounds the transcript.
-        int limit = limits.maxObservationTokens() > 0 ? limits.maxObservationTokens() : settings.maxTokens();
+        // An observation above the capacity ends the episode unseen, so that cut only bounds the transcript.
+        int limit = limits.maxObservationTokens() > 0 ? limits.maxObservationTokens() : capacity();
         return format().truncated(observation, limit);
     }
 

@@ -40,7 +40,7 @@ public record EpisodeRunner(Guarded<Environment> environment, EpisodeRecipe limi
                 new Guarded<>(name, bound, recipe.engine().componentTimeoutSeconds()), recipe.episodes());
     }
 
-    /** Returns the default token limit of an episode, counting all its turns and observations. */
+    /** Returns the default {@code max-tokens} of an episode. */
     public static int defaultMaxTokens(ModelSpec model) {
         return Math.min(MAX_TOKENS, model.text().maxPositions() / 2);
     }
@@ -81,13 +81,15 @@ public record EpisodeRunner(Guarded<Environment> environment, EpisodeRecipe limi
 
     /**
      * Returns the sampler of a model's episodes, after {@link #validate}. It opens as many at once as there are slots,
-     * each sized for the longest prompt allowed.
+     * each sized for the longest episode allowed.
      */
     public GroupSampler sampler(ModelSpec model, SamplingSettings settings, SlotPlanner slots) {
         validate(model, settings);
-        int longest = limits.longestPrompt(model.text().maxPositions(), settings.maxTokens());
-        SlotPlanner.Demand unlimited =
-                new SlotPlanner.Demand(Integer.MAX_VALUE, longest, longest + settings.maxTokens());
+        int positions = model.text().maxPositions();
+        SlotPlanner.Demand unlimited = new SlotPlanner.Demand(
+                Integer.MAX_VALUE,
+                limits.longestPrompt(positions, settings.maxTokens()),
+                limits.longestEpisode(positions, settings.maxTokens()));
         return new Episodes(environment, limits, settings, slots.slots(model.shape(), unlimited));
     }
 

@@ -71,7 +71,7 @@ class EpisodesTest {
     private static final String CALL = "<tool_call>\n{\"name\": \"f\", \"arguments\": {}}\n</tool_call>";
     private static final Chat QUESTION = Chats.of(Examples.PROBLEM);
 
-    private EpisodeRecipe limits = new EpisodeRecipe(10, 0, 256, 2048, MalformedCalls.OBSERVE);
+    private EpisodeRecipe limits = new EpisodeRecipe(10, 0, 256, 2048, 0, MalformedCalls.OBSERVE);
     private int maxTokens = 250;
     private int timeoutSeconds = 300;
 
@@ -194,7 +194,7 @@ class EpisodesTest {
 
     @Test
     void anInsertedEndOfTurnIsMasked() {
-        limits = new EpisodeRecipe(2, 1, 256, 2048, MalformedCalls.OBSERVE);
+        limits = new EpisodeRecipe(2, 1, 256, 2048, 0, MalformedCalls.OBSERVE);
         Completion completion = play(new Game(QUESTION), "a b c");
         assertThat(TOKENIZER.decodeVerbatim(completion.tokens())).startsWith("a" + END + "\n<|im_start|>user");
         assertThat(TOKENIZER.decodeVerbatim(trained(completion))).isEqualTo("aa");
@@ -222,7 +222,7 @@ class EpisodesTest {
 
     @Test
     void aMalformedCallCanEndTheEpisodeAsInTrl() {
-        limits = new EpisodeRecipe(10, 0, 256, 2048, MalformedCalls.END);
+        limits = new EpisodeRecipe(10, 0, 256, 2048, 0, MalformedCalls.END);
         String turn = CALL + "<tool_call>{</tool_call>";
         Trajectory trajectory = trajectory(play(tool(() -> "2"), turn + END, END));
         assertThat(trajectory.turns()).extracting(Trajectory.Turn::action).containsExactly(new Action(turn));
@@ -242,7 +242,7 @@ class EpisodesTest {
 
     @Test
     void limitsHoldInTheMiddleOfAnObservation() {
-        limits = new EpisodeRecipe(1000, 0, 8, 2048, MalformedCalls.OBSERVE);
+        limits = new EpisodeRecipe(1000, 0, 8, 2048, 0, MalformedCalls.OBSERVE);
         for (maxTokens = 60; maxTokens < 260; maxTokens += 13) {
             Completion completion = play(tool(() -> "x ".repeat(100_000)), CALL + END);
             Trajectory trajectory = trajectory(completion);
@@ -258,7 +258,7 @@ class EpisodesTest {
 
     @Test
     void withoutALimitAnObservationIsSeenWholeOrEndsTheEpisode() {
-        limits = new EpisodeRecipe(10, 0, 0, 2048, MalformedCalls.OBSERVE);
+        limits = new EpisodeRecipe(10, 0, 0, 2048, 0, MalformedCalls.OBSERVE);
         String result = "x ".repeat(20);
         assertThat(TOKENIZER.decode(play(tool(() -> result), CALL + END, END).tokens()))
                 .contains(result);
@@ -267,6 +267,33 @@ class EpisodesTest {
         assertThat(ended.end()).isEqualTo(End.MAX_TOKENS);
         assertThat(ended.turns()).hasSize(1);
         assertThat(ended.turns().get(0).observations().get(0).content()).hasSizeLessThan(4 * maxTokens);
+    }
+
+    @Test
+    void withAContextObservationsLeaveThePolicyItsTokens() {
+        String result = "x ".repeat(40);
+        maxTokens = TOKENIZER.encode(CALL + END).length + 3;
+        assertThat(trajectory(play(tool(() -> result), CALL + END, END)).end()).isEqualTo(End.MAX_TOKENS);
+
+        limits = limits.withContext(8192);
+        Completion answered = play(tool(() -> result), CALL + END, END);
+        assertThat(trajectory(answered).end()).isEqualTo(End.TERMINATED);
+        assertThat(TOKENIZER.decode(answered.tokens())).contains(result);
+        assertThat(trained(play(tool(() -> result), CALL + END, "a b c d e f g" + END)))
+                .hasSize(maxTokens);
+    }
+
+    @Test
+    void anEpisodeStaysWithinItsOwnContextAndTheModels() {
+        maxTokens = 200;
+        for (int context : new int[] {90, 101, 112, 8192}) {
+            limits = new EpisodeRecipe(1000, 0, 0, 2048, context, MalformedCalls.OBSERVE);
+            Group group = sample(1, sample -> new Game(QUESTION), encoded("a" + END));
+            Completion episode = group.completions().get(0);
+            int most = Math.min(context, MODEL.text().maxPositions());
+            assertThat(group.promptTokens().length + episode.length()).isBetween(most - 30, most);
+            assertThat(trajectory(episode).end()).isEqualTo(End.MAX_TOKENS);
+        }
     }
 
     @Test

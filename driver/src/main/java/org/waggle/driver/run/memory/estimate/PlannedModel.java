@@ -58,8 +58,10 @@ record PlannedModel(BaseModel base, int longestPrompt, List<BaseModel> reference
         return base.spec();
     }
 
-    /** Returns the tokens of the longest prompt with the longest completion. */
+    /** Returns the tokens of the longest prompt with the longest completion, or of the longest episode. */
     int longestSequence(Recipe recipe) {
-        return spec().modality().withinContext((long) longestPrompt + recipe.longestCompletion());
+        int episode = recipe.hasEnvironment() ? recipe.episodes().maxContextTokens() : 0;
+        return spec().modality()
+                .withinContext(episode > 0 ? episode : (long) longestPrompt + recipe.longestCompletion());
     }
 }
