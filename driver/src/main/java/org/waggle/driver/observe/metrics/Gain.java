@@ -18,20 +18,47 @@ public record Gain(ScoreChange.Point before, ScoreChange.Point after, boolean is
         List<MetricsLine> until =
                 lines.stream().filter(line -> line.step() <= step).toList();
         String which = until.size() == lines.size() ? "" : "at step %d, ".formatted(step);
-        return of(until).map(gain -> which + gain.verdict());
+        return declines(lines).stream()
+                .filter(gain -> gain.after().step() <= step)
+                .reduce((earlier, later) -> later)
+                .map(gain -> "worse than the starting model at every evaluation: " + which + gain.change())
+                .or(() -> of(until).map(gain -> which + gain.verdict()));
+    }
+
+    /**
+     * Returns the change from the starting model to each evaluation of the last phase if all are for the worse, however
+     * slightly; else none. Where the scores are equal, the validation loss decides, as it does for the best checkpoint.
+     */
+    public static List<Gain> declines(List<MetricsLine> lines) {
+        List<Gain> gains = lines.stream()
+                .filter(MetricsLine::isInitial)
+                .flatMap(start -> lines.stream()
+                        .filter(line -> !line.isInitial()
+                                && line.phase()
+                                        .equals(lines.get(lines.size() - 1).phase()))
+                        .map(line -> List.of(start, line)))
+                .flatMap(pair ->
+                        of(pair).map(gain -> gain.size() == 0 ? ofLoss(pair).orElse(gain) : gain).stream())
+                .toList();
+        return gains.stream().anyMatch(gain -> gain.size() >= 0) ? List.of() : gains;
     }
 
     /** Returns the change of a run's score or else of its last phase's validation loss, if it was measured twice. */
     public static Optional<Gain> of(List<MetricsLine> lines) {
-        Optional<Gain> ofScore = ScoreChange.of(lines).map(change -> new Gain(change.before(), change.after(), false));
+        return ScoreChange.of(lines)
+                .map(change -> new Gain(change.before(), change.after(), false))
+                .or(() -> ofLoss(lines));
+    }
+
+    private static Optional<Gain> ofLoss(List<MetricsLine> lines) {
         List<ScoreChange.Point> losses = lines.stream()
                 .filter(line -> line.phase().equals(lines.get(lines.size() - 1).phase()))
                 .filter(line -> line.number(MetricsLine.VALIDATION_LOSS).isPresent())
                 .map(line -> ScoreChange.Point.of(line, Accuracy.of(MetricsLine.VALIDATION_LOSS, line.numbers())))
                 .toList();
-        return ofScore.or(() -> losses.size() < 2
+        return losses.size() < 2
                 ? Optional.empty()
-                : Optional.of(new Gain(losses.get(0), losses.get(losses.size() - 1), true)));
+                : Optional.of(new Gain(losses.get(0), losses.get(losses.size() - 1), true));
     }
 
     /** Returns the change, which is positive if the model got better. */
@@ -68,24 +95,24 @@ public record Gain(ScoreChange.Point before, ScoreChange.Point after, boolean is
 
     /** Says whether the run worked, without a capital or a full stop. */
     public String verdict() {
+        String direction = isWorse() ? "worse" : isClear() ? "better" : "no clear change";
+        return (size() == 0 ? "no gain" : direction) + ": " + change();
+    }
+
+    private String change() {
         String what = isLoss ? "the validation loss" : "the held-out score";
         if (size() == 0 || !Double.isFinite(size())) {
-            return size() == 0
-                    ? "no gain: %s has not changed".formatted(what)
-                    : "worse: %s is not finite".formatted(what);
+            return what + (size() == 0 ? " has not changed" : " is not finite");
         }
         String change = "%s %s by %s"
                 .formatted(what, (size() > 0) == isLoss ? "fell" : "rose", NumberText.compact(Math.abs(size()), 2));
-        boolean isBeyond = isClear() || isWorse();
-        String direction = isBeyond ? (isClear() ? "better" : "worse") : "no clear change";
         if (noise() == 0) {
-            return "%s: %s; its noise is unknown, since %s"
+            return "%s; its noise is unknown, since %s"
                     .formatted(
-                            direction,
                             change,
                             isLoss ? "the held-out rows fill only one batch" : "all held-out prompts scored alike");
         }
-        return "%s: %s, which %s its noise of %s (two standard errors)"
-                .formatted(direction, change, isBeyond ? "exceeds" : "is within", NumberText.compact(noise(), 2));
+        return "%s, which %s its noise of %s (two standard errors)"
+                .formatted(change, isClear() || isWorse() ? "exceeds" : "is within", NumberText.compact(noise(), 2));
     }
 }

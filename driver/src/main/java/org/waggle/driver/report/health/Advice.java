@@ -64,10 +64,12 @@ public record Advice(String finding, Remedy remedy, long steps) {
         if (overfitted.isPresent()) {
             return overfitted.filter(advice -> !facts.yieldsBest() || advice.remedy() == Remedy.TUNE);
         }
-        return gain.filter(known -> known.isWorse() && curve.isPresent() && !facts.isTuned())
-                .map(any -> new Advice("the model got worse; the learning rate may be too high", Remedy.TUNE, 0))
-                .or(() -> sawLittle(steps.size(), facts))
-                .or(() -> curve.flatMap(trend -> undertrained(steps, gain, trend, facts)));
+        // More of what has harmed the model is no remedy, so no advice below applies.
+        if (!Gain.declines(lines).isEmpty() || gain.filter(Gain::isWorse).isPresent()) {
+            return Optional.of(new Advice("the model got worse; the learning rate may be too high", Remedy.TUNE, 0))
+                    .filter(any -> curve.isPresent() && !facts.isTuned());
+        }
+        return sawLittle(steps.size(), facts).or(() -> curve.flatMap(trend -> undertrained(steps, gain, trend, facts)));
     }
 
     private static boolean isSolved(MetricsLine last) {

@@ -130,6 +130,43 @@ class AdviceTest {
     }
 
     @Test
+    void aRunThatWasAlwaysWorseThanItsStartSaysSoEvenWithinTheNoise() {
+        assertThat(Gain.verdictAt(10, sft(AdviceTest::converging, 1, 1.02, 1.03, 1.04)))
+                .hasValue("worse than the starting model at every evaluation: at step 10, the validation loss rose by"
+                        + " 0.02, which is within its noise of 0.11 (two standard errors)");
+        assertThat(Gain.verdictAt(30, rl(step -> 0, 0.5, 0.4, 0.45)).orElseThrow())
+                .startsWith("worse than the starting model at every evaluation: the held-out score fell by 0.05,");
+        assertThat(Gain.verdictAt(30, rl(step -> 0, 0.5, 0.5, 0.45)).orElseThrow())
+                .startsWith("no clear change");
+    }
+
+    @Test
+    void theLossTellsThatAModelWithAnUnchangedScoreIsWorse() {
+        List<MetricsLine> run = List.of(
+                new MetricsLine(
+                        0,
+                        "sft",
+                        "policy",
+                        0,
+                        Map.of(SCORE, 0.0, "eval/loss", 1.0, MetricsLine.INITIAL_SECONDS, 1.0),
+                        List.of()),
+                new MetricsLine(1, "sft", "policy", 1, Map.of(SCORE, 0.0, "eval/loss", 2.0), List.of()));
+
+        assertThat(Gain.verdictAt(1, run).orElseThrow())
+                .startsWith("worse than the starting model at every evaluation: the validation loss rose by 1");
+    }
+
+    @Test
+    void aRunThatWasAlwaysWorseThanItsStartIsNotToldToTrainLonger() {
+        List<MetricsLine> rising = rl(step -> 0.2 + step / 150.0, 0.2, 0.18, 0.19);
+        List<MetricsLine> supervised = sft(AdviceTest::converging, 1, 1.02, 1.03);
+
+        assertAdvises(rising, SMALL_TABLE, "the model got worse", Remedy.TUNE, 0);
+        assertAdvises(supervised, new Facts(1_000_000, 32, true, false), "the model got worse", Remedy.TUNE, 0);
+        assertThat(Advice.of(rising, new Facts(1_000_000, 32, false, true))).isEmpty();
+    }
+
+    @Test
     void theVerdictOnAnEarlierStepLeavesOutWhatFollowed() {
         assertThat(Gain.verdictAt(10, sft(AdviceTest::converging, 1, 0.5, 2, 3)).orElseThrow())
                 .startsWith("at step 10, better: the validation loss fell by 0.5,");
