@@ -87,8 +87,8 @@ public record Manifest(
     }
 
     /**
-     * Returns the step of the run's result as of this checkpoint: the best step so far with {@code checkpoints.result:
-     * best}, else this checkpoint's step.
+     * Returns the step of the run's result as of this checkpoint: the best step so far if {@code checkpoints.result}
+     * asks for that in its phase, else this checkpoint's step.
      */
     public int resultStep() {
         return state.path(RESULT).asInt(step);

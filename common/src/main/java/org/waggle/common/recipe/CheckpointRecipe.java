@@ -1,6 +1,7 @@
 package org.waggle.common.recipe;
 
 import java.io.Serializable;
+import java.util.List;
 import org.waggle.common.data.Auto;
 import org.waggle.common.data.Choice;
 import org.waggle.common.data.Default;
@@ -31,7 +32,7 @@ public record CheckpointRecipe(
 
         @Default("auto")
         @Doc("The checkpoint that stands for the run in export, generate, evaluate and the fitted model. With auto, a"
-                + " supervised last phase yields its best checkpoint, and any other its last.")
+                + " supervised phase yields its best checkpoint, to later phases too, and any other its last.")
         Result result,
 
         @Default("0")
@@ -41,7 +42,10 @@ public record CheckpointRecipe(
         implements Serializable {
     /** The checkpoint that is used as a run's result. */
     public enum Result {
-        /** The best checkpoint of the last phase, if that is supervised and evaluates; else the latest. */
+        /**
+         * The best checkpoint of the last phase, if that is supervised and evaluates; else the latest. Earlier phases
+         * {@linkplain #handsOnBest hand on} theirs in the same way.
+         */
         AUTO,
         /** The latest checkpoint. */
         LAST,
@@ -68,8 +72,25 @@ public record CheckpointRecipe(
                 || (result == Result.AUTO && !last.signals().contains(TrainingSignal.REWARDS));
     }
 
-    /** Returns a copy that keeps no best checkpoint. */
+    /**
+     * Returns whether later phases use this phase's best checkpoint, as a run that began from its result would. A phase
+     * that trains on rollouts has no validation loss, and one whose optimizer goes on has not ended the training.
+     */
+    public boolean handsOnBest(PhaseRecipe phase, Recipe run) {
+        List<PhaseRecipe> phases = run.phases();
+        int next = phases.indexOf(phase) + 1;
+        return result == Result.AUTO
+                && next < phases.size()
+                && yieldsBestAfter(phase)
+                && phase.sampling().isEmpty()
+                && !phase.validationMetrics(run).isEmpty()
+                && (phases.get(next).optimizer().moments() == OptimizerRecipe.Moments.FRESH
+                        || !phases.get(next).model().equals(phase.model()));
+    }
+
+    /** Returns a copy that does without the metric {@code best}. */
     CheckpointRecipe withoutBest() {
-        return new CheckpointRecipe(every, keepLast, "", better, Result.LAST, keepRollouts);
+        return new CheckpointRecipe(
+                every, keepLast, "", better, result == Result.AUTO ? result : Result.LAST, keepRollouts);
     }
 }

@@ -166,6 +166,16 @@ public record Recipe(
         return phases.get(phases.size() - 1);
     }
 
+    /** Returns the names of the phases whose best checkpoint is the run's result, or is used by later phases. */
+    public Set<String> phasesYieldingBest() {
+        return phases.stream()
+                .filter(phase -> phase.equals(lastPhase())
+                        ? checkpoints.yieldsBestAfter(phase)
+                        : checkpoints.handsOnBest(phase, this))
+                .map(PhaseRecipe::name)
+                .collect(Collectors.toSet());
+    }
+
     /** Returns the named model, resolving a copy to its original; null if there is none. */
     public @Nullable ModelRecipe model(String key) {
         ModelRecipe model = models.get(key);

@@ -143,7 +143,7 @@ public enum WarningKind {
     ENTROPY_COLLAPSE(
             "The completions lost their diversity before the task was solved. Lower the learning rate, add a KL penalty or raise the temperature."),
     OVERFITTING(
-            "The validation loss rises while the training loss falls. Train for fewer steps, or add data. A run that ends with this phase returns its best checkpoint."),
+            "The validation loss rises while the training loss falls. Train for fewer steps, or add data. It is not reported for a phase whose best checkpoint becomes the result or starts the next phase, as by default."),
     INACTIVE_COMPONENT(
             "A metric shows that a component of the method has no effect. The message names the metric and the setting to change."),
     FAILING_TOOL(

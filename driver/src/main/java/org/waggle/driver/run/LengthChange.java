@@ -30,6 +30,16 @@ record LengthChange(Storage storage, RunFolder folder) {
         return !changed.isEmpty();
     }
 
+    /** Throws a {@link RunException} if a run has finished more steps than its recipe has. */
+    static void requireSteps(Recipe recipe, RunFolder folder, int finished) {
+        if (finished > recipe.totalSteps()) {
+            throw RunException.input(
+                    "Cannot resume %s: its checkpoint is after step %d, its recipe has %d steps (restore the"
+                            + " run's original recipe.yaml)",
+                    Storage.shown(folder.root()), finished, recipe.totalSteps());
+        }
+    }
+
     private static boolean differ(PhaseRecipe before, PhaseRecipe after) {
         return before.steps() != after.steps() || before.passes() != after.passes();
     }

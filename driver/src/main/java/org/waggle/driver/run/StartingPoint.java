@@ -6,10 +6,12 @@ import org.jspecify.annotations.Nullable;
 import org.waggle.common.checkpoint.Manifest;
 import org.waggle.driver.observe.metrics.MetricsLine;
 import org.waggle.driver.run.journal.RunCheckpoints;
+import org.waggle.driver.run.session.Handover;
 import org.waggle.driver.run.session.RunPart;
 import org.waggle.driver.run.session.Session;
 import org.waggle.driver.spark.state.Policies;
 import org.waggle.driver.train.plan.ComponentStates;
+import org.waggle.driver.train.plan.Step;
 import org.waggle.executor.model.Model;
 
 /**
@@ -22,12 +24,20 @@ record StartingPoint(
 
     /**
      * Restores a checkpoint taken within the part, or else starts from the recipe's model or an earlier part's result.
+     *
+     * @param best the checkpoint whose weights replace those of the manifest, if any
      */
-    static StartingPoint of(RunPart part, @Nullable Manifest manifest, Session session, RunCheckpoints checkpoints) {
+    static StartingPoint of(
+            RunPart part,
+            @Nullable Manifest manifest,
+            Optional<Manifest> best,
+            Session session,
+            RunCheckpoints checkpoints) {
         if (manifest != null && manifest.step() > part.from()) {
             return new StartingPoint(
                     part,
-                    checkpoints.restore(manifest),
+                    best.map(earlier -> checkpoints.restoreBest(manifest, earlier))
+                            .orElseGet(() -> checkpoints.restore(manifest)),
                     checkpoints.states(manifest),
                     manifest.step(),
                     Optional.of(manifest).filter(Manifest::awaitsEvaluation));
@@ -42,6 +52,12 @@ record StartingPoint(
     /** Returns the last step that has nothing left to do. */
     int ended() {
         return unevaluated.map(Manifest::endedStep).orElse(finished);
+    }
+
+    /** Returns whether a step can follow the one before it in this session, which it cannot after a handover. */
+    boolean leadsTo(Step step, Handover handover) {
+        int before = step.number() - 1;
+        return before == ended() || handover.replacing(before).isEmpty();
     }
 
     /** Returns the metrics up to that step. */

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.checkpoint.CheckpointStore;
@@ -52,6 +51,7 @@ import org.waggle.driver.run.journal.RunJournal;
 import org.waggle.driver.run.journal.StepListener;
 import org.waggle.driver.run.journal.VersionHistory;
 import org.waggle.driver.run.preflight.RewardCheck;
+import org.waggle.driver.run.session.Handover;
 import org.waggle.driver.run.session.RunPart;
 import org.waggle.driver.run.session.Session;
 import org.waggle.driver.spark.HadoopSettings;
@@ -148,7 +148,8 @@ public final class TrainingRun {
         LatestMetrics.ofThisProcess().clear();
         CheckpointStore store = new CheckpointStore(storage, folder.checkpoints());
         ResumeHint resume = ResumeHint.of(folder, spark);
-        Recovery recovery = new Recovery(spark, console, resume, () -> newest(store), this::lastStep, losses);
+        Recovery recovery = new Recovery(
+                spark, console, resume, () -> newest(store), () -> Reports.lastStep(storage, folder), losses);
         Trackers trackers = new Trackers(recipe, folder, storage);
         RunEnd end = RunEnd.FAILED;
         isUnbegun = !storage.exists(folder.placement()) && !storage.exists(folder.metrics());
@@ -187,11 +188,6 @@ public final class TrainingRun {
         return store.latest().map(Manifest::endedStep).orElse(0);
     }
 
-    private int lastStep() {
-        List<MetricsLine> lines = Reports.lines(storage, folder);
-        return lines.isEmpty() ? 0 : lines.get(lines.size() - 1).step();
-    }
-
     /**
      * Plans and trains the rest of the run. Plans again whenever a phase stops early, which renumbers the later steps.
      */
@@ -217,22 +213,23 @@ public final class TrainingRun {
         }
     }
 
+    /** Opens a session for each part, and after each {@link Handover}, which thus is a resume like any other. */
     private Finished attemptParts(Lease lease, CheckpointStore store, Instant start, Trackers trackers) {
-        List<RunPart> parts = RunPart.of(recipe, store::folder, new StoredRun(storage, folder)::canEndPartAt);
-        Set<Integer> lasting =
-                parts.stream().flatMapToInt(RunPart::lastingSteps).boxed().collect(Collectors.toSet());
         // A failed attempt may have left the stop signal deferred for work that is now abandoned.
         stop.release();
-        code = new Rescoring(recipe, lengths, storage, folder, console, this::session).run(parts);
-        for (RunPart part : parts.subList(0, parts.size() - 1)) {
-            if (ended(store) < part.to()) {
-                Finished finished = attempt(part, lasting, lease, store, start, trackers);
-                if (finishedEarly) {
-                    return finished;
-                }
+        code = new Rescoring(recipe, lengths, storage, folder, console, this::session).run(parts(store));
+        while (true) {
+            List<RunPart> parts = parts(store);
+            Set<Integer> lasting = RunPart.lastingSteps(parts);
+            Finished finished = attempt(RunPart.next(parts, ended(store)), lasting, lease, store, start, trackers);
+            if (finishedEarly || ended(store) >= recipe.totalSteps()) {
+                return finished;
             }
         }
-        return attempt(parts.get(parts.size() - 1), lasting, lease, store, start, trackers);
+    }
+
+    private List<RunPart> parts(CheckpointStore store) {
+        return RunPart.of(recipe, new Handover(recipe, store)::folder, new StoredRun(storage, folder)::canEndPartAt);
     }
 
     private Finished attempt(
@@ -243,21 +240,16 @@ public final class TrainingRun {
             Manifest manifest = store.latestIntact(damage -> console.warn(WarningKind.DAMAGED_CHECKPOINT.of(damage)))
                     .orElse(null);
             int finished = manifest == null ? 0 : manifest.step();
-            requireSteps(finished);
-            console.deleteAfter(finished);
-            begunAfter = begunAfter < 0 ? finished : begunAfter;
-            new StartupSummary(spark, recipe, folder, storage, console)
-                    .print(session, finished, (finishedEarly || finished == part.from()) && finished > begunAfter);
-            new InitialFormat(part.recipe(), storage).warnings().forEach(console::warn);
-            enforceAtStart(finished == 0 ? recipe.warnings() : recipe.warnings().onceBegun());
-            if (finished == 0) {
-                new InitialFormat(recipe, storage)
-                        .store(folder, session.context().recipe());
+            LengthChange.requireSteps(recipe, folder, finished);
+            Handover handover = new Handover(recipe, store);
+            Optional<Manifest> best = handover.replacing(finished);
+            begin(part, session, finished, finishedEarly || finished == part.from() || best.isPresent());
+            best.map(Handover::line).ifPresent(console::info);
+            StartingPoint first = StartingPoint.of(part, manifest, best, session, checkpoints);
+            List<MetricsLine> lines = train(session, checkpoints, lease, first, handover, trackers);
+            if (!finishedEarly && ended(store) < part.to()) {
+                return new Finished("", lines);
             }
-            new VersionHistory(storage, folder, console).begin(finished, recipe.totalSteps());
-            new CodeHistory(storage, folder, console).begin(finished, recipe);
-            List<MetricsLine> lines = train(
-                    session, checkpoints, lease, StartingPoint.of(part, manifest, session, checkpoints), trackers);
             MissingUpdates.of(part.recipe().phases(), lines).forEach(warning -> console.record(warning, 0));
             // A note, since a warning that depends on timing would make strict runs fail at random.
             TransferShare.of(lines)
@@ -271,6 +263,21 @@ public final class TrainingRun {
             String summary = folder.isTrial() ? "" : summary(session, checkpoints, store, lines, start, trackers);
             return new Finished(summary, lines);
         }
+    }
+
+    /** Prints and stores what precedes the steps of a session. */
+    private void begin(RunPart part, Session session, int finished, boolean isAtBoundary) {
+        console.deleteAfter(finished);
+        begunAfter = begunAfter < 0 ? finished : begunAfter;
+        new StartupSummary(spark, recipe, folder, storage, console)
+                .print(session, finished, isAtBoundary && finished > begunAfter);
+        new InitialFormat(part.recipe(), storage).warnings().forEach(console::warn);
+        enforceAtStart(finished == 0 ? recipe.warnings() : recipe.warnings().onceBegun());
+        if (finished == 0) {
+            new InitialFormat(recipe, storage).store(folder, session.context().recipe());
+        }
+        new VersionHistory(storage, folder, console).begin(finished, recipe.totalSteps());
+        new CodeHistory(storage, folder, console).begin(finished, recipe);
     }
 
     /** Sends the run's model to the trackers, and returns the closing summary. */
@@ -320,17 +327,13 @@ public final class TrainingRun {
         }
     }
 
-    private void requireSteps(int finished) {
-        if (finished > recipe.totalSteps()) {
-            throw RunException.input(
-                    "Cannot resume %s: its checkpoint is after step %d, its recipe has %d steps (restore the"
-                            + " run's original recipe.yaml)",
-                    Storage.shown(folder.root()), finished, recipe.totalSteps());
-        }
-    }
-
     private List<MetricsLine> train(
-            Session session, RunCheckpoints checkpoints, Lease lease, StartingPoint start, Trackers trackers) {
+            Session session,
+            RunCheckpoints checkpoints,
+            Lease lease,
+            StartingPoint start,
+            Handover handover,
+            Trackers trackers) {
         int finished = start.finished();
         Schedule schedule = new Schedule(recipe, lengths);
         SampleStore store = new SampleStore(session.context(), folder.rollouts(), session.storage());
@@ -362,13 +365,13 @@ public final class TrainingRun {
                 tasks.deleteStaleSnapshots(schedule.phasesAfter(finished), lengths);
                 Phases phases = session.phases(tasks, store, exchange, start.states());
                 TrainingLoop loop = new TrainingLoop(phases, new Learner(session.context(), session.update()), journal);
-                failure.guard(lease, journal, () -> run(loop, start, schedule, journal));
+                failure.guard(lease, journal, () -> run(loop, start, schedule, handover, journal));
             }
             return journal.lines();
         }
     }
 
-    private void run(TrainingLoop loop, StartingPoint start, Schedule schedule, RunJournal journal) {
+    private void run(TrainingLoop loop, StartingPoint start, Schedule schedule, Handover handover, RunJournal journal) {
         List<Step> steps = schedule.between(start.finished(), start.part().to());
         steps.stream().findFirst().ifPresent(first -> journal.start(first, start.policies()));
         listener.start(schedule, start.ended());
@@ -381,7 +384,7 @@ public final class TrainingRun {
         loop.run(
                 start.policies(),
                 () -> steps.stream()
-                        .takeWhile(step -> !journal.isFinished())
+                        .takeWhile(step -> !journal.isFinished() && start.leadsTo(step, handover))
                         .peek(step -> {
                             console.enforce(rule);
                             if (!folder.isTrial()) {

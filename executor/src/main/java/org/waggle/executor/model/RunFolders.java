@@ -142,12 +142,16 @@ public record RunFolders(Storage storage) {
                 : Storage.shown(modelFolder(source, ModelChoice.NEWEST).folder());
     }
 
-    /** Returns each model of a run at its latest checkpoint, the latest first; none if the source is no run. */
+    /** Returns each model of a run as its last phase yielded it, the latest first; none if the source is no run. */
     public List<ModelChoice> choices(String source) {
         Map<String, Integer> steps = new TreeMap<>();
         if (isRun(source)) {
-            for (Manifest manifest : new CheckpointStore(storage, open(source).checkpoints()).list()) {
-                models(manifest).forEach(name -> steps.put(name, manifest.step()));
+            List<Manifest> all = new CheckpointStore(storage, open(source).checkpoints()).list();
+            for (Manifest last : all) {
+                boolean hasBest = all.stream()
+                        .anyMatch(best ->
+                                best.step() == last.resultStep() && best.phase().equals(last.phase()));
+                models(last).forEach(name -> steps.put(name, hasBest ? last.resultStep() : last.step()));
             }
         }
         return steps.entrySet().stream()

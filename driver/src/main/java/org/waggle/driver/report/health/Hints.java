@@ -6,6 +6,7 @@ import static org.waggle.common.episode.EpisodeMetrics.TOOLS;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.waggle.common.recipe.Components;
 import org.waggle.common.recipe.PhaseRecipe;
@@ -45,7 +46,7 @@ public final class Hints {
      * @param best the metric of {@code checkpoints.best}; empty if there is none
      */
     public Hints(List<PhaseRecipe> phases, List<Activity> activities, String best) {
-        this(phases, activities, new Overfitting(!best.isEmpty(), ""), Stream.empty());
+        this(phases, activities, new Overfitting(!best.isEmpty(), Set.of()), Stream.empty());
     }
 
     private Hints(List<PhaseRecipe> phases, List<Activity> activities, Hint overfitting, Stream<Hint> ofRewards) {

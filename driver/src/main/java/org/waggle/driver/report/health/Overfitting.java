@@ -4,7 +4,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import org.waggle.common.recipe.CheckpointRecipe;
+import java.util.Set;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.warning.WarningKind;
@@ -15,22 +15,19 @@ import org.waggle.driver.observe.metrics.NumberText;
  * then.
  *
  * @param keepsBest whether the run already keeps its best checkpoint
- * @param harmless the phase whose best checkpoint is the run's result, so that its later steps do no harm; or empty
+ * @param harmless the phases that yield their best checkpoint, so that their later steps do no harm
  */
-record Overfitting(boolean keepsBest, String harmless) implements Hint {
+record Overfitting(boolean keepsBest, Set<String> harmless) implements Hint {
     /** The required increase of both losses, as a fraction of the lowest loss. */
     private static final double RISE = 0.02;
 
     static Overfitting of(Recipe run) {
-        CheckpointRecipe checkpoints = run.checkpoints();
-        return new Overfitting(
-                !checkpoints.criterion().metric().isEmpty(),
-                checkpoints.yieldsBestAfter(run.lastPhase()) ? run.lastPhase().name() : "");
+        return new Overfitting(!run.checkpoints().criterion().metric().isEmpty(), run.phasesYieldingBest());
     }
 
     @Override
     public boolean appliesTo(PhaseRecipe phase) {
-        return !phase.name().equals(harmless);
+        return !harmless.contains(phase.name());
     }
 
     @Override

@@ -109,7 +109,10 @@ record ArmFolders(
         Set<Integer> steps = new TreeSet<>();
         RunPart.of(Lengths.of(store).resolve(recipe), store::folder)
                 .forEach(part -> part.lastingSteps().forEach(steps::add));
-        store.latest().map(Manifest::resultStep).ifPresent(steps::add);
+        steps.addAll(store.list().stream()
+                .filter(last -> steps.contains(last.step()))
+                .map(Manifest::resultStep)
+                .toList());
         steps.stream().map(store::folder).filter(storage::exists).forEach(each -> copyInto(to.checkpoints(), each));
     }
 

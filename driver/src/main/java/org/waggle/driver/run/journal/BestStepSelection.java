@@ -30,6 +30,7 @@ final class BestStepSelection {
     private static final String EVALUATED = "time/evaluate";
 
     private final Recipe recipe;
+    private final Set<String> yieldingBest;
     private final Map<String, PhaseSummary> phases = new LinkedHashMap<>();
     private @Nullable MetricsLine last;
 
@@ -40,6 +41,8 @@ final class BestStepSelection {
         private int bestStep;
         private double bestScore = Double.NEGATIVE_INFINITY;
         private double lossAtBest = Double.NaN;
+        private int lowestLossStep;
+        private double lowestLoss = Double.POSITIVE_INFINITY;
         private double stoppingBar = Double.NEGATIVE_INFINITY;
         private int barStep;
         private int waited;
@@ -48,6 +51,7 @@ final class BestStepSelection {
     /** Creates a selection for the whole run. Its other methods need a line to have been added. */
     BestStepSelection(Recipe recipe) {
         this.recipe = recipe;
+        this.yieldingBest = recipe.phasesYieldingBest();
     }
 
     /** Takes in the metrics of the next finished step. */
@@ -70,6 +74,10 @@ final class BestStepSelection {
                 summary.lossAtBest = loss;
             }
         });
+        if (line.number(MetricsLine.VALIDATION_LOSS).orElse(Double.NaN) < summary.lowestLoss) {
+            summary.lowestLoss = line.number(MetricsLine.VALIDATION_LOSS).orElseThrow();
+            summary.lowestLossStep = line.step();
+        }
         EarlyStopping rule = find(line.phase()).map(PhaseRecipe::earlyStopping).orElse(EarlyStopping.NONE);
         score(rule.criterion(recipe.checkpoints()), line).ifPresent(score -> {
             summary.waited = score - summary.stoppingBar > rule.threshold() ? 0 : summary.waited + 1;
@@ -113,20 +121,25 @@ final class BestStepSelection {
                 .anyMatch(name -> criterion.metric().startsWith(name + "/"));
     }
 
-    /** Returns the step that stands for the run so far; empty if that is its latest. */
-    OptionalInt result() {
+    /** Returns the step that stands for the run within a phase, and at its end; empty if that is the latest. */
+    OptionalInt result(String phase) {
         if (recipe.checkpoints().result() == CheckpointRecipe.Result.BEST) {
             return best();
         }
-        PhaseSummary ending = phases.get(recipe.lastPhase().name());
-        return ending != null && ending.bestStep > 0 && recipe.checkpoints().yieldsBestAfter(recipe.lastPhase())
-                ? OptionalInt.of(ending.bestStep)
-                : OptionalInt.empty();
+        PhaseSummary summary = phases.get(phase);
+        if (summary == null || !yieldingBest.contains(phase)) {
+            return OptionalInt.empty();
+        }
+        // The criterion may be that of another phase, as an evaluator's is for a reward model.
+        return IntStream.of(summary.bestStep, summary.lowestLossStep)
+                .filter(step -> step > 0)
+                .findFirst();
     }
 
-    /** Returns the steps whose checkpoints must be kept: the {@link #best} one and the {@link #result}. */
+    /** Returns the steps whose checkpoints must be kept: the {@link #best} one and each phase's {@link #result}. */
     Set<Integer> kept() {
-        return IntStream.concat(best().stream(), result().stream()).boxed().collect(Collectors.toSet());
+        IntStream results = yieldingBest.stream().flatMapToInt(phase -> result(phase).stream());
+        return IntStream.concat(best().stream(), results).boxed().collect(Collectors.toSet());
     }
 
     /**

@@ -39,6 +39,12 @@ public final class Reports {
         return read(storage, folder.metrics());
     }
 
+    /** Returns the last step that a run has logged, or 0. */
+    public static int lastStep(Storage storage, RunFolder folder) {
+        List<MetricsLine> lines = lines(storage, folder);
+        return lines.isEmpty() ? 0 : lines.get(lines.size() - 1).step();
+    }
+
     /** Returns a run's steps, with its evaluation before the first update in its place if it has one. */
     public static List<MetricsLine> withInitial(Storage storage, RunFolder folder, List<MetricsLine> steps) {
         List<MetricsLine> all = new ArrayList<>(steps);

@@ -140,7 +140,10 @@ public final class RunCheckpoints {
     void publish(Manifest draft, BestStepSelection selection, Lengths lengths) {
         ObjectNode state = draft.state().deepCopy();
         lengths.writeTo(state);
-        selection.result().ifPresent(step -> state.put(Manifest.RESULT, step));
+        // A step that was best only by today's rules may not have been saved, if an earlier release began the run.
+        selection.result(draft.phase()).stream()
+                .filter(step -> storage.exists(store.folder(step)))
+                .forEach(step -> state.put(Manifest.RESULT, step));
         lease.check();
         store.commit(draft.withState(state));
         context.code().script().answered().forgetUpTo(draft.step());
@@ -195,6 +198,17 @@ public final class RunCheckpoints {
         Policies policies = load(stage, store, manifest);
         new SamplingPolicy(context).restore(manifest, store.folder(manifest.step()));
         return policies;
+    }
+
+    /**
+     * As {@link #restore}, but loads the weights of an earlier checkpoint, with fresh optimizer state.
+     *
+     * @param last the checkpoint that has ended a phase
+     */
+    public Policies restoreBest(Manifest last, Manifest best) {
+        deleteAfter(last.step());
+        context.specs().forEach(spec -> store.verify(best, spec.name()));
+        return stage.loadWeights(store.folder(best.step()), last.updates());
     }
 
     /** Loads a checkpoint's policies. */

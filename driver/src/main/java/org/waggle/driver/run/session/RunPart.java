@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.failure.RunException;
@@ -30,7 +31,7 @@ import org.waggle.executor.rollout.inference.ModelJudge;
 
 /**
  * Consecutive phases of a run that train one model. Only that model is held as training state. A model trained by an
- * earlier part is stored in that part's last checkpoint, which is never pruned.
+ * earlier part is stored in that part's last checkpoint or its {@linkplain Handover best}, which are never pruned.
  *
  * @param recipe the recipe with only these phases, pointing to the models that earlier parts trained
  * @param from number of steps before this part
@@ -41,7 +42,7 @@ public record RunPart(Recipe recipe, int from, int to, Map<String, String> folde
     /**
      * Returns the parts of a run, in order.
      *
-     * @param checkpoint maps a step to its checkpoint folder
+     * @param checkpoint maps a part's last step to the checkpoint folder that later parts read
      */
     public static List<RunPart> of(Recipe recipe, IntFunction<Path> checkpoint) {
         return of(recipe, checkpoint, step -> true);
@@ -99,6 +100,16 @@ public record RunPart(Recipe recipe, int from, int to, Map<String, String> folde
             }
         }
         return steps.build();
+    }
+
+    /** Returns the {@link #lastingSteps()} of all parts. */
+    public static Set<Integer> lastingSteps(List<RunPart> parts) {
+        return parts.stream().flatMapToInt(part -> part.lastingSteps()).boxed().collect(Collectors.toSet());
+    }
+
+    /** Returns the first part that has steps left after {@code ended}, or else the last. */
+    public static RunPart next(List<RunPart> parts, int ended) {
+        return parts.stream().filter(part -> ended < part.to).findFirst().orElse(parts.get(parts.size() - 1));
     }
 
     /** Returns this part's models as they were before any part of the run trained them, [nodes]. */

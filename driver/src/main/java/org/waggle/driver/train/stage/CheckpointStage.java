@@ -72,6 +72,12 @@ public record CheckpointStage(
         return updateStage.keep(version, updates, initialStage.shards(sources(folder, ""), moments(folder)::read));
     }
 
+    /** As {@link #load}, but with fresh optimizer state. */
+    public Policies loadWeights(Path folder, long version) {
+        requireSameBases(folder);
+        return initialStage.fresh(sources(folder, ""), version);
+    }
+
     private void requireSameBases(Path folder) {
         NodeModels models = context.nodes().value();
         for (int node = 0; node < models.specs().size(); node++) {
