@@ -1,5 +1,6 @@
 package org.waggle.driver.run.evaluation;
 
+import org.waggle.driver.run.session.Handover;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -62,7 +63,7 @@ public final class Evaluation {
      */
     public static Recipe ofRun(Recipe recipe, CheckpointStore store) {
         Recipe resolved = Lengths.of(store).resolve(recipe);
-        List<RunPart> parts = RunPart.of(resolved, store::folder);
+        List<RunPart> parts = RunPart.of(resolved, new Handover(resolved, store)::folder);
         return parts.get(parts.size() - 1).measured(resolved);
     }
 
