@@ -13,7 +13,10 @@ from pathlib import Path
 
 import pytest
 import waggle
-from waggle._fingerprints import mentions, shares_results, shares_state
+from waggle._environments import Environment
+from waggle._fingerprints import keeps_state, mentions, shares_results, shares_state
+from waggle._overrides import overrides
+from waggle._reward_process import Placement
 from waggle.trl import GRPOConfig, GRPOTrainer, TrainerCallback
 
 BASE = str(Path(__file__).parents[2] / "driver/src/test/resources/reward-models/base")
@@ -238,3 +241,49 @@ def test_a_reward_is_tied_to_tools_by_what_they_share():
     assert not shares_results(lambda completions: prices, [lambda completions: prices])
     assert mentions(lambda **keys: keys["environments"], "environments")
     assert not mentions(lambda completions, **keys: own, "environments")
+
+
+def test_a_reward_keeps_state_if_it_changes_what_outlives_its_call():
+    seen, steps, prices, count = [], {"step": 0}, {"tea": 3}, 0
+
+    def counts(completions):
+        nonlocal count
+        count += 1
+
+    def stores(completions):
+        steps["step"] += 1
+
+    class Weighted:
+        def __init__(self):
+            self.weight = 1.0
+
+        def __call__(self, completions):
+            return [self.weight]
+
+    class Annealed(Weighted):
+        def __call__(self, completions):
+            self.weight /= 2
+
+    def pure(completions):
+        scores = []
+        scores.append(len(completions))
+        return scores
+
+    assert all(map(keeps_state, [counts, stores, Annealed(), lambda completions: seen.extend(completions)]))
+    assert not any(map(keeps_state, [pure, Weighted(), lambda completions: [prices[one] for one in completions]]))
+
+
+@pytest.mark.parametrize("follows_trl", [True, False])
+def test_on_a_cluster_a_trl_script_keeps_a_reward_with_state(spark, tmp_path, follows_trl):
+    seen = []
+
+    def placed(reward):
+        placement = Placement("auto", False, [], tmp_path, {}, follows_trl)
+        overrides(spark, "grpo", {"reward": reward}, Environment(), placement)
+        return list(placement.in_script.values())
+
+    def recorded(completions, **_):
+        seen.extend(completions)
+
+    assert placed(recorded) == [recorded] * follows_trl
+    assert not placed(lambda completions, **_: [0.0] * len(completions))

@@ -15,13 +15,27 @@ import re
 import sys
 import sysconfig
 from collections import deque
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, MutableMapping, MutableSequence, MutableSet, Sequence
 from pathlib import Path, PurePath
 from types import CodeType, FunctionType, MethodType, ModuleType, SimpleNamespace
 from typing import Any, TypedDict
 
 _STANDARD_LIBRARY = Path(sysconfig.get_path("stdlib"))
 _PLAIN = (type(None), int, float, complex, str, bytes, range, slice, enum.Enum, PurePath)
+_CHANGES = {
+    "add",
+    "append",
+    "appendleft",
+    "clear",
+    "extend",
+    "insert",
+    "next",
+    "pop",
+    "popleft",
+    "remove",
+    "setdefault",
+    "update",
+}
 _MAX_DEPTH = 100
 # The key of a function's own part. The others are the variables that it uses.
 OWN = ""
@@ -67,6 +81,17 @@ def shares_state(function: Any, others: Sequence[Any]) -> bool:
 def shares_results(function: Any, others: Sequence[Any]) -> bool:
     """As `shares_state`, but counts only the objects that are surely there to be filled: empty collections."""
     return _shares(function, others, lambda value: isinstance(value, list | dict | set | deque) and not value)
+
+
+def keeps_state(function: Any) -> bool:
+    """Returns whether a function may change a variable, an attribute or a collection that outlives its call."""
+    walk = _walked(function)
+    codes = [value for value in walk.values() if isinstance(value, CodeType) and "init__" not in value.co_name]
+    actions = {instruction.opname for code in codes for instruction in dis.get_instructions(code)}
+    names = {name for code in codes for name in code.co_names}
+    changes_items = "STORE_SUBSCR" in actions or not names.isdisjoint(_CHANGES)
+    has_collection = any(isinstance(value, MutableSequence | MutableMapping | MutableSet | Iterator) for value in walk.held)
+    return bool(walk.assigned) or "STORE_ATTR" in actions or (changes_items and has_collection)
 
 
 def _shares(function: Any, others: Sequence[Any], counts: Callable[[Any], bool]) -> bool:
@@ -130,6 +155,8 @@ class _Walk:
         # The names of global and enclosing variables.
         self.loaded: set[str] = set()
         self.assigned: set[str] = set()
+        # The values of those variables, of attributes that are read, and of arguments that are bound in advance.
+        self.held: list[Any] = []
 
     def values(self) -> list[Any]:
         """Returns all that the walk has met, apart from plain values."""
@@ -141,6 +168,7 @@ class _Walk:
         while used := self._used + [(name, value) for name, value in self._unread if name in self._read]:
             self._used, self._unread = [], [(name, value) for name, value in self._unread if name not in self._read]
             for name, value in used:
+                self.held.append(value)
                 digests.setdefault(name, set()).add(self.digest(value))
         return {name: _hashed(sorted(found)) for name, found in digests.items()}
 
@@ -168,6 +196,7 @@ class _Walk:
         if isinstance(value, FunctionType):
             return self._function(value)
         if isinstance(value, functools.partial):
+            self.held += [*value.args, *value.keywords.values()]
             return [value.func, value.args, value.keywords]
         if isinstance(value, MethodType):
             return [value.__func__, value.__self__]
@@ -192,6 +221,7 @@ class _Walk:
         if is_installed(Path(code.co_filename)) or code.co_filename.startswith("<frozen"):
             self.keywords.update(_reward_keywords(code))
             return [function.__qualname__, held]
+        self.held += [*(function.__defaults__ or ()), *(function.__kwdefaults__ or {}).values(), *_closure(function)]
         for instruction in _instructions(code):
             action, _, place = instruction.opname.partition("_")
             if place == "GLOBAL" or (place == "DEREF" and instruction.argval in code.co_freevars):

@@ -9,7 +9,7 @@ from typing import Any
 from pyspark.sql import SparkSession
 
 from waggle._environments import Environment
-from waggle._fingerprints import shares_results, shares_state
+from waggle._fingerprints import keeps_state, shares_results, shares_state
 from waggle._functions import Bundle
 from waggle._keys import Spelling, as_json, common_override
 from waggle._messages import KEYWORD
@@ -89,7 +89,8 @@ def _entries(reward: Any, environment: Environment, placement: Placement) -> tup
     """Returns the recipe's rewards and environment. With one file, they run in one process, as they do in TRL."""
     own = list(functions(reward).values())
     # Only the script calls them in their order, and with one copy of their variables.
-    if any(shares_results(function, own[:index]) for index, function in enumerate(own)):
+    has_state = placement.follows_trl and any(map(keeps_state, own))
+    if has_state or any(shares_results(function, own[:index]) for index, function in enumerate(own)):
         placement = replace(placement, prefers_script=True)
     if not environment.has_code:
         return channels(reward, placement.folder, placement), environment.environment

@@ -141,7 +141,10 @@ def test_a_reward_gets_trls_prompts_and_images(folder, tmp_path):
 def test_a_model_that_is_given_by_name_comes_back_with_its_adapter_and_processor(folder, tmp_path):
     rows = [language_modeling(index) for index in range(ROWS)]
     lora = LoraConfig(r=4, target_modules="all-linear")
-    trainer = script.trainer(waggle.trl, "SFT", tmp_path, BATCH, model=str(folder), train_dataset=rows, peft_config=lora)
+    given = {"model": str(folder), "train_dataset": rows, "peft_config": lora}
+    with pytest.raises(waggle.Error, match=r"(?s)Cannot start the run.*allow_warnings=.*vision-tower-frozen"):
+        script.trainer(waggle.trl, "SFT", tmp_path, BATCH, **given).train()
+    trainer = script.trainer(waggle.trl, "SFT", tmp_path, BATCH | {"allow_warnings": ["vision-tower-frozen"]}, **given)
 
     assert trainer.train_dataset is rows
     with pytest.warns(waggle.RunWarning, match="the vision tower and its connector stay frozen, such as model.vision_model"):

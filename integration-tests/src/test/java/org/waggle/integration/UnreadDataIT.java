@@ -213,13 +213,13 @@ class UnreadDataIT {
                         + "'thought':'Small.','toolCalls':[{'name':'zoom'}]}],'chat_template_kwargs':{'tone':'dry'}}");
 
         data.shown(task, "sft");
+        assertThat(warning(WarningKind.TEMPLATE_OMITS_PART))
+                .contains("key 'images' (4 rows, such as [\"0.png\"])", "key 'toolCalls'");
         assertThat(warning(WarningKind.UNREAD_MESSAGE_KEYS))
                 .contains(
-                        "key 'images' (4 rows, such as [\"0.png\"])",
                         "key 'name'",
                         "key 'importance'",
                         "key 'thought'",
-                        "key 'toolCalls'",
                         "part key 'lang'",
                         "part type 'reasoning'",
                         "variable 'tone'",
@@ -229,7 +229,7 @@ class UnreadDataIT {
         String reading = DataPreview.CHATML.replace("{{ m.content }}", "{{ m.name }}{{ tone }}{{ m.content }}");
         data.shown(task, "sft", "models.policy.chat-template='%s'".formatted(reading));
         assertThat(warning(WarningKind.UNREAD_MESSAGE_KEYS))
-                .contains("'images'")
+                .contains("'importance'")
                 .doesNotContain("'name'", "'tone'");
     }
 

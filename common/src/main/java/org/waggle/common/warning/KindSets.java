@@ -57,11 +57,18 @@ final class KindSets {
             WarningKind.CHANGED_CODE_IGNORED,
             WarningKind.ROUTER_LOSS_NOT_APPLIED,
             WarningKind.OPTIMIZER_RESET,
-            WarningKind.RANDOM_TRANSFORM);
+            WarningKind.RANDOM_TRANSFORM,
+            WarningKind.DISTILLED_DIFFUSION_MODEL,
+            WarningKind.VISION_TOWER_FROZEN);
 
-    /** Inference allows no warnings by name, so these are the refusals whose cause a user can always remove. */
-    static final Set<WarningKind> REFUSALS_OF_INFERENCE =
-            EnumSet.of(WarningKind.UNREAD_WEIGHTS, WarningKind.TABLE_READ_AS_FILES, WarningKind.TABLE_VERSION_GUESSED);
+    /** These refusals make the outputs of inference wrong too. */
+    static final Set<WarningKind> REFUSALS_OF_INFERENCE = EnumSet.of(
+            WarningKind.UNREAD_WEIGHTS,
+            WarningKind.INCOMPLETE_CACHED_MODEL,
+            WarningKind.CUSTOM_MODEL_CODE,
+            WarningKind.SPECIAL_TOKENS_NOT_SPLIT,
+            WarningKind.TABLE_READ_AS_FILES,
+            WarningKind.TABLE_VERSION_GUESSED);
 
     static final Set<WarningKind> OF_TRAINING = EnumSet.of(
             WarningKind.CONSTANT_REWARD,

@@ -22,12 +22,14 @@ public record Warning(String name, String message) implements Serializable {
     /**
      * Returns this warning, for work that uses a model outside a run.
      *
-     * @throws RunException if its kind {@link WarningKind#stopsInference stops inference}
+     * @throws RunException if its kind {@link WarningKind#stopsInference stops inference}, and is not allowed
      */
     public Warning ofInference() {
-        if (WarningKind.named(name).filter(WarningKind::stopsInference).isPresent()) {
-            throw RunException.input("Cannot continue: %s", message);
-        }
+        WarningKind.named(name)
+                .filter(kind -> kind.stopsInference() && !kind.isAllowedInInference())
+                .ifPresent(kind -> {
+                    throw RunException.input("Cannot continue: %s; %s", message, kind.howToAllow());
+                });
         return this;
     }
 

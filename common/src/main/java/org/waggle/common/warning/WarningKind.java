@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.waggle.common.storage.JarText;
+import org.waggle.common.storage.UserEnvironment;
 
 /** The causes of all warnings, also Python's. Recipes and stored runs hold their names, so none is ever renamed. */
 public enum WarningKind {
@@ -47,9 +48,9 @@ public enum WarningKind {
     RENDERED_PROMPT_LACKS_PART(
             "An already rendered prompt is used as it is, so it lacks the recipe's system message or a column that would extend it. Render it with that part, or pass messages."),
     TEMPLATE_OMITS_PART(
-            "The model's chat template leaves out a system message, tool definitions, reasoning or the text beside a tool call. The message says where to move it."),
+            "The model's chat template leaves out a system message, tool definitions, reasoning, the text beside a tool call, content that is a list or an object, or text or calls under another key of a message. The message says where to move it. It also reports reasoning that the generation prompt turns off, if you have set no thinking switch. In inference, such a row gets a reason instead of a result."),
     TRAINED_TURN_DIFFERS(
-            "Completions have reasoning although the generation prompt turns it off. Or, with `task.preprocessing: trl`, the chat template cuts their reasoning, or renders them after another prompt than sampling starts from. The message names the setting that makes training and sampling agree."),
+            "Completions have reasoning although your settings turn it off in the generation prompt. Or, with `task.preprocessing: trl`, the chat template cuts their reasoning, or renders them after another prompt than sampling starts from. The message names the setting that makes training and sampling agree."),
     FINAL_ASSISTANT_TURN(
             "An RL prompt ends in an assistant message, which is left out. To continue it instead, set the template variable `continue_final_message`."),
     NULL_TOOL_ARGUMENTS(
@@ -113,7 +114,7 @@ public enum WarningKind {
     SHARED_REWARD_HEADS(
             "A query selects pairs by the disagreement among one reward model's heads, which is a poor measure of uncertainty. Score with an `ensemble` of separately trained models."),
     DISTILLED_DIFFUSION_MODEL(
-            "The model is distilled for few steps and little guidance, and a denoising loss undoes that. Sample with 2 to 8 steps, and avoid `sft`, `raft` and `rpo`."),
+            "The model is distilled for few steps and little guidance, and a denoising loss undoes that. The samplers' defaults do not suit it either. Train the undistilled model instead; or avoid `sft`, `raft` and `rpo`, sample with 2 to 8 steps and a guidance scale of 1 to 2, and allow this warning."),
     REWARDS_NOT_SHOWN(
             "`waggle play` could not read the recipe's rewards, so it plays without them. Correct the error in the message to see them."),
     REPEATED_SEEDS(
@@ -216,7 +217,7 @@ public enum WarningKind {
     ROUTER_LOSS_NOT_APPLIED(
             "A mixture of experts is trained in full, and its config has a load-balancing loss, which TRL would add and Waggle does not. Set `router_aux_loss_coef=0` to accept that."),
     VISION_TOWER_FROZEN(
-            "TRL would train the vision tower or its connector, which Waggle keeps frozen. To get the same model from both, freeze them in the model object, or name only the decoder's modules in `target_modules`."),
+            "TRL would train the vision tower or its connector, which Waggle keeps frozen. To get the same model from both, freeze them in the model object, or name only the decoder's modules in `target_modules`. To train the decoder alone without other changes, set `allow_warnings=[\"vision-tower-frozen\"]`."),
     IMAGE_TOKENS_NOT_TRAINED(
             "TRL's SFT would also train the model to predict the tokens that stand for an image. Waggle leaves them out of the loss, as most collators for images do. Train on the answers alone, with the columns `prompt` and `completion` or `assistant_only_loss`."),
     UNSLOTH_DEFAULTS_DIFFER(
@@ -262,6 +263,9 @@ public enum WarningKind {
     MODEL_BACKUP_FAILED(
             "A loaded model could not be backed up in `java.io.tmpdir`. Inference works, but do not save a pipeline over the path that it was loaded from. Free some space there.");
 
+    /** Inference has no recipe, so this environment variable lists the names that it allows. */
+    private static final String ALLOWED = "WAGGLE_ALLOW_WARNINGS";
+
     private final String explanation;
 
     WarningKind(String explanation) {
@@ -302,6 +306,17 @@ public enum WarningKind {
     /** Returns whether it also stops inference, an evaluation and an export. */
     public boolean stopsInference() {
         return KindSets.REFUSALS_OF_INFERENCE.contains(this);
+    }
+
+    /** Returns whether the user accepts it outside a run. */
+    public boolean isAllowedInInference() {
+        String names = UserEnvironment.current().variables().getOrDefault(ALLOWED, "");
+        return Arrays.asList(names.split("[,\\s]+", -1)).contains(id());
+    }
+
+    /** Returns the clause that says how to accept it outside a run. */
+    public String howToAllow() {
+        return "to accept that, set the environment variable %s=%s".formatted(ALLOWED, id());
     }
 
     /** Returns whether it tells how training goes, and not how the run is set up. */

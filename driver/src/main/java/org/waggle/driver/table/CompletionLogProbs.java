@@ -29,7 +29,12 @@ import org.waggle.executor.text.tokenizer.ReservedExtra;
  * @param reply column of the completions
  * @param isDocument whether the prompt itself is scored, from its second token on
  */
-record CompletionLogProbs(InferenceRows prompts, String reply, boolean isDocument) implements RowsWithColumns.Work {
+record CompletionLogProbs(InferenceRows prompts, String reply, boolean isDocument, OmissionCheck omissions)
+        implements RowsWithColumns.Work {
+    CompletionLogProbs(InferenceRows prompts, String reply, boolean isDocument) {
+        this(prompts, reply, isDocument, new OmissionCheck());
+    }
+
     @Override
     public List<List<Result>> of(OpenPolicy policy, List<Input> rows, SlotPlanner slots) {
         return rows.stream()
@@ -91,6 +96,7 @@ record CompletionLogProbs(InferenceRows prompts, String reply, boolean isDocumen
         Problem problem = new RowImages(row).addedTo(completion.problem());
         TextLimit.require(policy, problem, completion.text());
         policy.prompts().validate(problem);
+        omissions.require(policy.prompts(), problem, true);
         return encoder.completion(problem, completion.text());
     }
 }

@@ -19,7 +19,11 @@ import org.waggle.executor.score.reward.model.ModelReward;
  * @param prompts builds a row's prompt
  * @param reply column of the completions
  */
-record CompletionRewards(InferenceRows prompts, String reply) implements RowsWithColumns.Work {
+record CompletionRewards(InferenceRows prompts, String reply, OmissionCheck omissions) implements RowsWithColumns.Work {
+    CompletionRewards(InferenceRows prompts, String reply) {
+        this(prompts, reply, new OmissionCheck());
+    }
+
     @Override
     public List<List<Result>> of(OpenPolicy policy, List<Input> rows, SlotPlanner slots) {
         return rows.stream().map(row -> List.of(scored(policy, row.values()))).toList();
@@ -34,6 +38,7 @@ record CompletionRewards(InferenceRows prompts, String reply) implements RowsWit
         try {
             InferenceRows.Reply completion = prompts.reply(row, reply);
             TextLimit.require(model, completion.problem(), completion.text());
+            omissions.require(model.prompts(), completion.problem(), true);
             double score = ModelReward.logit(model, completion.problem(), completion.text());
             return Double.isFinite(score) ? Result.of(score) : Result.none("the score is not finite");
         } catch (BadRow e) {

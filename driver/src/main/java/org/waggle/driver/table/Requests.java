@@ -36,7 +36,13 @@ record Requests(
         InferenceRows prompts,
         RowSampling draws,
         RequiredColumns required,
-        @Nullable RepeatedSeeds repeated) implements Serializable {
+        @Nullable RepeatedSeeds repeated,
+        OmissionCheck omissions)
+        implements Serializable {
+    Requests(InferenceRows prompts, RowSampling draws, RequiredColumns required, @Nullable RepeatedSeeds repeated) {
+        this(prompts, draws, required, repeated, new OmissionCheck());
+    }
+
     /** Computes the maximum completion length for a request. */
     @FunctionalInterface
     interface Limit {
@@ -80,6 +86,10 @@ record Requests(
         Problem problem = new RowImages(row.values()).addedTo(prompts.problem(row.values()));
         TextLimit.require(policy, problem, "");
         policy.prompts().validate(problem);
+        // The environment decides what an episode's template gets.
+        if (!required.consumers().openEpisodes()) {
+            omissions.require(policy.prompts(), problem, false);
+        }
         int[] tokens = policy.prompts().tokens(problem);
         Seed seed = seed(problem, row.values());
         if (required.consumers().takeSourceColumns()) {

@@ -13,6 +13,7 @@ import org.waggle.common.recipe.resolve.StoredPrompts;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.engine.config.ClassifierConfig;
 import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.storage.BaseFingerprint;
 import org.waggle.executor.prompt.ChatTemplate;
 
 /**
@@ -85,6 +86,20 @@ public record SavedSettings(Storage storage, Path folder) {
                         || ClassifierConfig.of(spec.files()).hasPlainPrompts()
                 ? new PromptRecipe.Plain()
                 : new PromptRecipe.Chat("", Map.of());
+    }
+
+    /** Returns whether the folder has any of these settings or is in a run, and so was written by Waggle. */
+    public boolean exist() {
+        ModelFolder model = new ModelFolder(storage, folder);
+        return Stream.of(
+                                PROMPTS_FILE,
+                                LIMITS_FILE,
+                                COLUMNS_FILE,
+                                PRECISION_FILE,
+                                ExportEdits.FILE,
+                                BaseFingerprint.FILE)
+                        .anyMatch(model::has)
+                || model.run().isPresent();
     }
 
     /** Returns the precision that was saved with the model. */

@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.RunException;
+import org.waggle.executor.prompt.image.ImageMessages;
 
 /**
  * Finds the parts of a conversation that a chat template silently omits: each is replaced by a numbered marker, which
@@ -26,6 +27,9 @@ final class TemplateProbe {
     private static final Set<String> ROLES = Set.of("system", "user", "assistant", "tool");
     private static final String REMEDY =
             "set the model's prompts.tool-format to hermes or llama3-json, or use a template with tool support";
+
+    private static final String SEVERAL_PARTS = "a message of several parts (store its content as one text)";
+    private static final String STRUCTURE = "content that is a list or an object (store it as one text)";
 
     private final ObjectNode chat;
     private final ArrayNode messages;
@@ -114,7 +118,7 @@ final class TemplateProbe {
 
     /**
      * Describes each part of a conversation that the chat template omits. Checks system messages, tool definitions, the
-     * text that accompanies tool calls, and the last message's reasoning.
+     * text that accompanies tool calls, the last message's reasoning, and content that is no string.
      */
     static List<String> omittedContext(ObjectNode chat, Function<ObjectNode, String> render) {
         TemplateProbe probe = new TemplateProbe(chat);
@@ -141,16 +145,56 @@ final class TemplateProbe {
             }
             // Many templates render a list of parts as nothing.
             for (JsonNode part : message.path(CONTENT)) {
-                if (part instanceof ObjectNode text
-                        && text.path("type").asText().equals("text")) {
-                    text.put(
-                            "text",
-                            text.path("text").asText()
-                                    + probe.marker("a message of several parts (store its content as one text)"));
+                if (isText(part)) {
+                    ((ObjectNode) part).put("text", part.path("text").asText() + probe.marker(SEVERAL_PARTS));
                 }
             }
         }
-        return probe.omitted(render);
+        List<String> omitted = probe.omitted(render);
+        return omitted.isEmpty() && omitsStructure(chat, render) ? List.of(STRUCTURE) : omitted;
+    }
+
+    private static boolean isText(JsonNode part) {
+        return part.path("type").asText().equals("text") && part.path("text").isTextual();
+    }
+
+    /**
+     * Whether the template omits content that is an object, or an item of a list that is neither a text part nor an
+     * image. Their keys are unknown, so this tests whether the text is the same without them.
+     */
+    private static boolean omitsStructure(ObjectNode chat, Function<ObjectNode, String> render) {
+        JsonNode messages = chat.path(Chats.MESSAGES);
+        for (int i = 0; i < messages.size(); i++) {
+            for (JsonNode rest : withoutOneItem(messages.get(i).path(CONTENT))) {
+                ObjectNode without = chat.deepCopy();
+                ((ObjectNode) without.path(Chats.MESSAGES).get(i)).set(CONTENT, rest);
+                if (unlessRefused(() -> render.apply(without).equals(render.apply(chat.deepCopy())))
+                        .orElse(false)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** One item of each type stands for the others, so that a long list costs few renderings. */
+    private static List<JsonNode> withoutOneItem(JsonNode content) {
+        if (content instanceof ObjectNode object) {
+            return object.isEmpty() ? List.of() : List.of(object.objectNode());
+        }
+        Map<String, JsonNode> byType = new LinkedHashMap<>();
+        for (int i = 0; i < content.size(); i++) {
+            JsonNode item = content.get(i);
+            String type = item.path("type").asText();
+            boolean isBlank =
+                    item.isNull() || (item.isTextual() && item.asText().isBlank());
+            if (!isBlank && !isText(item) && !type.equals(ImageMessages.IMAGE) && !byType.containsKey(type)) {
+                ArrayNode rest = content.deepCopy();
+                rest.remove(i);
+                byType.put(type, rest);
+            }
+        }
+        return List.copyOf(byType.values());
     }
 
     /**

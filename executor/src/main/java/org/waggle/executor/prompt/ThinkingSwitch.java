@@ -2,12 +2,15 @@ package org.waggle.executor.prompt;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.Serializable;
 import java.util.List;
 import java.util.Optional;
 import org.waggle.common.data.Problem;
 
 /** The template variable that turns reasoning on, in a model whose generation prompt turns it off. */
-public final class ThinkingSwitch {
+public final class ThinkingSwitch implements Serializable {
+    private static final long serialVersionUID = 1;
+
     /** The names that templates give it. */
     public static final List<String> NAMES = List.of("enable_thinking", "thinking");
 

@@ -42,6 +42,12 @@ public record TurnInspection(Prompts prompts, Preprocessing preprocessing, Strin
                 : unwanted;
     }
 
+    /** Whether the user has asked for a problem's prompt as it is: by TRL's preprocessing, or by a thinking switch. */
+    public boolean isPromptChosen(Problem problem) {
+        return preprocessing instanceof Preprocessing.Trl
+                || ThinkingSwitch.NAMES.stream().anyMatch(prompts.chat(problem)::has);
+    }
+
     private Optional<String> unwantedReasoning(ObjectNode question, LastReply reply) {
         String prompt = prompts.render(question);
         return ReasoningCue.of(prompt)

@@ -17,6 +17,7 @@ import org.waggle.common.warning.Warning;
 import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.dataset.schema.Quote;
 import org.waggle.driver.dataset.unread.EffectProbe.Verdict;
+import org.waggle.executor.prompt.PromptInspection;
 
 /** Counts the rows of each {@link Finding}. A part that has an effect in any probed row counts as read. */
 public final class Findings implements Serializable {
@@ -29,26 +30,31 @@ public final class Findings implements Serializable {
 
     private final Map<Finding, Count> counts = new LinkedHashMap<>();
 
-    private record Count(long rows, Verdict verdict, String sample, Row first) implements Serializable {
+    /** The sample is the first value that {@link MessageValues#isEssential is essential}, if any is. */
+    private record Count(long rows, Verdict verdict, boolean isEssential, String sample, Row first)
+            implements Serializable {
         Count plus(long more, Verdict found) {
-            return new Count(rows + more, Collections.max(List.of(verdict, found)), sample, first);
+            return new Count(rows + more, Collections.max(List.of(verdict, found)), isEssential, sample, first);
+        }
+
+        Count plus(Count later) {
+            return later.isEssential && !isEssential ? later.plus(rows, verdict) : plus(later.rows, later.verdict);
         }
     }
 
-    void add(Finding finding, JsonNode value, Supplier<Row> place, Supplier<Verdict> probe) {
+    void add(Finding finding, JsonNode value, boolean isEssential, Supplier<Row> place, Supplier<Verdict> probe) {
         Count known = counts.get(finding);
-        if (known != null) {
+        if (known != null && (known.isEssential() || !isEssential)) {
             boolean isOpen = known.verdict() != Verdict.READ && known.rows() < PROBES;
             counts.put(finding, known.plus(1, isOpen ? probe.get() : Verdict.UNKNOWN));
-        } else if (counts.size() < MAX_FINDINGS) {
-            counts.put(finding, new Count(1, probe.get(), Quote.of(value), place.get()));
+        } else if (known != null || counts.size() < MAX_FINDINGS) {
+            counts.merge(finding, new Count(1, probe.get(), isEssential, Quote.of(value), place.get()), Count::plus);
         }
     }
 
     /** Adds the findings of later rows. */
     public void addAll(Findings later) {
-        later.counts.forEach((finding, count) ->
-                counts.merge(finding, count, (first, next) -> first.plus(next.rows(), next.verdict())));
+        later.counts.forEach((finding, count) -> counts.merge(finding, count, Count::plus));
     }
 
     /**
@@ -59,6 +65,12 @@ public final class Findings implements Serializable {
     public List<Warning> warnings(Function<Row, String> locations, Predicate<String> isReadByCode) {
         Predicate<Finding> isLost = finding -> finding.kind() != Finding.Kind.KEY || !isReadByCode.test(finding.name());
         return Stream.of(
+                        warning(
+                                WarningKind.TEMPLATE_OMITS_PART,
+                                isLost,
+                                locations,
+                                PromptInspection.OMITS + "%s. Move text into content and calls into tool_calls, or"
+                                        + " remove the key if the model does not need it"),
                         warning(
                                 WarningKind.UNREAD_MESSAGE_KEYS,
                                 isLost,
@@ -87,7 +99,7 @@ public final class Findings implements Serializable {
     private Optional<Warning> warning(
             WarningKind kind, Predicate<Finding> isLost, Function<Row, String> locations, String format) {
         List<Map.Entry<Finding, Count>> lost = counts.entrySet().stream()
-                .filter(entry -> entry.getKey().kind().warning() == kind)
+                .filter(entry -> kindOf(entry.getKey(), entry.getValue()) == kind)
                 .filter(entry -> entry.getValue().verdict() == Verdict.LOST && isLost.test(entry.getKey()))
                 .toList();
         // Locating a row may reread its file.
@@ -96,6 +108,12 @@ public final class Findings implements Serializable {
                 .map(entry -> locations.apply(entry.getValue().first()))
                 .toList();
         return lost.isEmpty() ? Optional.empty() : Optional.of(kind.of(format.formatted(items(lost, places))));
+    }
+
+    private static WarningKind kindOf(Finding finding, Count count) {
+        return count.isEssential()
+                ? WarningKind.TEMPLATE_OMITS_PART
+                : finding.kind().warning();
     }
 
     private static String items(List<Map.Entry<Finding, Count>> lost, List<String> places) {

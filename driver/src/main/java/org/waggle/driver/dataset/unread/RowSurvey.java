@@ -13,6 +13,7 @@ import org.waggle.driver.dataset.format.RowMessages;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.unread.EffectProbe.Verdict;
 import org.waggle.driver.dataset.unread.Finding.Kind;
+import org.waggle.driver.dataset.unread.MessageParts.Slot;
 import org.waggle.executor.prompt.PromptInspection;
 import org.waggle.executor.prompt.task.RowTask;
 import org.waggle.executor.text.tokenizer.MaskedTokens;
@@ -35,17 +36,25 @@ public record RowSurvey(RowTask settings, PromptInspection prompts, TextConversi
      */
     public void inspect(JsonNode row, Problem problem, Findings findings, Supplier<Row> place) throws BadRow {
         MessageParts parts = new MessageParts(settings);
-        Map<Finding, JsonNode> optional = new LinkedHashMap<>();
+        Map<Finding, Slot> optional = new LinkedHashMap<>();
         parts.of(row)
-                .forEach(slot -> optional.putIfAbsent(
-                        slot.finding(), slot.finding().kind() == Kind.PART_TYPE ? slot.owner() : slot.value()));
+                .forEach(slot -> optional.merge(
+                        slot.finding(),
+                        slot,
+                        (first, next) ->
+                                MessageValues.isEssential(first) || !MessageValues.isEssential(next) ? first : next));
         EffectProbe probe = new EffectProbe(parts, encoder);
-        optional.forEach((part, value) -> findings.add(part, value, place, () -> probe.of(row, part)));
+        optional.forEach((part, slot) -> findings.add(
+                part,
+                part.kind() == Kind.PART_TYPE ? slot.owner() : slot.value(),
+                MessageValues.isEssential(slot),
+                place,
+                () -> probe.of(row, part)));
         Map<Finding, JsonNode> certain = conversions.of(row, problem);
         if (prompts.usesTemplate(problem)) {
             addRoles(parts.conversations(row), certain);
         }
-        certain.forEach((finding, value) -> findings.add(finding, value, place, () -> Verdict.LOST));
+        certain.forEach((finding, value) -> findings.add(finding, value, false, place, () -> Verdict.LOST));
     }
 
     private void addRoles(Map<String, JsonNode> conversations, Map<Finding, JsonNode> found) throws BadRow {

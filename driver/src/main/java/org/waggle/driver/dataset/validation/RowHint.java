@@ -23,6 +23,7 @@ enum RowHint {
             "already rendered prompts are used as they are, without %s (render them with it, or pass messages)"),
     OMITTED(WarningKind.TEMPLATE_OMITS_PART, PromptInspection.OMITS + "%s"),
     LAST_TURN(WarningKind.TRAINED_TURN_DIFFERS, "%s"),
+    REASONING_OFF(WarningKind.TEMPLATE_OMITS_PART, "%s"),
     ATTENTION_MASK(
             WarningKind.UNAPPLIED_ATTENTION_MASK,
             "column '%1$s' is not applied, so the padding that it marks is part of the examples (add %1$s: %1$s to task.columns)"),

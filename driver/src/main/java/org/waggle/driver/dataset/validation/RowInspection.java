@@ -60,20 +60,22 @@ record RowInspection(RowTask settings, RequiredColumns required, ModelSpec model
             if (!required.consumers().openEpisodes()) {
                 prompts.omitted(problem, required.reply() || required.pair())
                         .forEach(part -> found.putIfAbsent(RowHint.OMITTED, part));
-                disagreement(problem).ifPresent(text -> found.put(RowHint.LAST_TURN, text));
+                inspectLastTurn(problem, found);
             }
             flaw(problem).ifPresent(flaw -> found.put(RowHint.TRAINED_ANYWAY, flaw));
         }
         return found;
     }
 
-    private Optional<String> disagreement(Problem problem) {
+    private void inspectLastTurn(Problem problem, Map<RowHint, String> found) {
         TurnInspection turns =
                 new TurnInspection(TokenizerCache.prompts(model), settings.preprocessing(), model.name());
-        return TrainedCompletions.of(settings, problem).stream()
+        TrainedCompletions.of(settings, problem).stream()
                 .filter(any -> required.reply() || required.pair())
                 .flatMap(side -> turns.disagreement(side.problem(), side.text()).stream())
-                .findFirst();
+                .findFirst()
+                .ifPresent(text ->
+                        found.put(turns.isPromptChosen(problem) ? RowHint.LAST_TURN : RowHint.REASONING_OFF, text));
     }
 
     /**

@@ -1,7 +1,6 @@
 package org.waggle.driver.run.resolve;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -19,6 +18,7 @@ import org.waggle.common.recipe.resolve.BegunRun;
 import org.waggle.common.recipe.resolve.StoredPrompts;
 import org.waggle.driver.dataset.format.RowProblem;
 import org.waggle.driver.dataset.reader.ReadFailure;
+import org.waggle.driver.dataset.reader.RowDecoder;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.source.DataOrigins;
 import org.waggle.driver.dataset.source.Source;
@@ -32,14 +32,10 @@ import org.waggle.executor.prompt.task.RowTask;
 
 /**
  * Turns on the {@link ThinkingSwitch} of a model that is trained on reasoning, unless the recipe sets it. The model
- * would otherwise learn to reason, and then be prompted not to.
+ * would otherwise learn to reason, and then be prompted not to. One such row suffices, since replies without reasoning
+ * are trained correctly with the switch on.
  */
 public record ThinkingChoice(RunResolutionContext context) {
-    private static final int ROWS = 100;
-
-    /** The switch is turned on if more than one in this many rows has reasoning. Others get a warning. */
-    private static final int RAREST = 20;
-
     /** Chooses for a new run. */
     Recipe madeIn(Recipe recipe) {
         Recipe chosen = recipe;
@@ -89,8 +85,32 @@ public record ThinkingChoice(RunResolutionContext context) {
 
     private boolean isNeeded(ThinkingSwitch thinking, RowTask task, PhaseRecipe phase) {
         RowProblem reader = new RowProblem(task, true, phase.signals().contains(TrainingSignal.DEMONSTRATIONS));
-        List<JsonNode> rows = firstRows(task);
-        return rows.stream().filter(row -> isNeeded(thinking, reader, row)).count() * RAREST > rows.size();
+        try {
+            return context.scanning(
+                    task.path(),
+                    spark -> ReadFailure.translating(task.path(), () -> isNeeded(thinking, reader, spark)));
+        } catch (RunException e) {
+            // Data may arrive later, as in a series; otherwise reading them reports this.
+            if (e.kind() == FailureKind.INPUT) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    /** Reads up to the first row with reasoning, which may be the last of a sorted table. */
+    private boolean isNeeded(ThinkingSwitch thinking, RowProblem reader, SparkSession spark) {
+        RowTask task = reader.settings();
+        Source source = Source.open(
+                spark, task, new DataOrigins(spark, context.storage()).all(task), Source.Selection.WITH_ROLE);
+        RowDecoder decoder = source.decoder();
+        boolean isSupervised = reader.isSupervised();
+        return !source.rows()
+                .javaRDD()
+                .filter(row -> decoder.tryDecode(row)
+                        .filter(json -> isNeeded(thinking, new RowProblem(task, true, isSupervised), json))
+                        .isPresent())
+                .isEmpty();
     }
 
     private static boolean isNeeded(ThinkingSwitch thinking, RowProblem reader, JsonNode row) {
@@ -98,31 +118,10 @@ public record ThinkingChoice(RunResolutionContext context) {
             Problem problem = reader.of(row);
             return TrainedCompletions.of(reader.settings(), problem).stream()
                     .anyMatch(completion -> thinking.isNeededBy(completion.problem(), completion.text()));
-        } catch (BadRow e) {
+        } catch (BadRow | RunException e) {
             // The snapshot counts or refuses it.
             return false;
         }
-    }
-
-    private List<JsonNode> firstRows(RowTask task) {
-        try {
-            return context.scanning(
-                    task.path(), spark -> ReadFailure.translating(task.path(), () -> firstRows(spark, task)));
-        } catch (RunException e) {
-            // Data may arrive later, as in a series; otherwise reading them reports this.
-            if (e.kind() == FailureKind.INPUT) {
-                return List.of();
-            }
-            throw e;
-        }
-    }
-
-    private List<JsonNode> firstRows(SparkSession spark, RowTask task) {
-        Source source = Source.open(
-                spark, task, new DataOrigins(spark, context.storage()).all(task), Source.Selection.WITH_ROLE);
-        return source.rows().takeAsList(ROWS).stream()
-                .flatMap(row -> source.decoder().tryDecode(row).stream())
-                .toList();
     }
 
     /** Keeps what a begun run has chosen. A switch that its user had set follows the user's edits instead. */

@@ -65,10 +65,9 @@ class ThinkingChoiceTest {
     }
 
     @Test
-    void reasoningInMoreThanOneRowOfTwentyTurnsTheSwitchOn() throws IOException {
-        assertThat(variables(read(yaml("sft", "", PLAIN.repeat(19) + REASONED))))
-                .isEmpty();
-        assertThat(variables(read(yaml("sft", "", PLAIN.repeat(18) + REASONED))))
+    void reasoningInAnyRowTurnsTheSwitchOn() throws IOException {
+        assertThat(variables(read(yaml("sft", "", PLAIN.repeat(19))))).isEmpty();
+        assertThat(variables(read(yaml("sft", "", PLAIN.repeat(300) + REASONED))))
                 .isEqualTo(ON);
         assertThat(context.decisions())
                 .contains("models.policy.prompts.variables.enable_thinking: \"true\" (the completions have reasoning)");

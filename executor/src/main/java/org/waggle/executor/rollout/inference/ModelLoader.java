@@ -1,6 +1,9 @@
 package org.waggle.executor.rollout.inference;
 
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.data.Precision;
 import org.waggle.common.failure.RunException;
@@ -12,6 +15,7 @@ import org.waggle.common.recipe.resolve.TrainedFormat;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.executor.engine.config.ClassifierConfig;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.ModelChoice;
@@ -47,13 +51,30 @@ public record ModelLoader(Storage storage) {
         ModelSpec spec = model.spec().with(trained.prompts());
         // A run logged the hints about its own model when it began.
         ModelSource named = ModelSource.resolve(storage, source);
-        List<Warning> hints =
-                folder.equals(named.path()) ? named.withUnreadParts(model).hints() : List.of();
+        List<Warning> hints = folder.equals(named.path()) ? hints(named, model) : List.of();
         return new InferenceModel(
                 new Model(spec, model.weights(), model.base(), hints),
                 precision(source),
                 trained.columns(),
                 trained.limits().orElse(null));
+    }
+
+    /**
+     * A model that Waggle has written keeps the settings of its base, which its run or its export had to accept. It was
+     * trained as Waggle reads it. Only the cached copy of a Hub model may have lost files since.
+     */
+    private List<Warning> hints(ModelSource named, Model model) {
+        Set<String> accepted = Stream.of(
+                        WarningKind.CUSTOM_MODEL_CODE,
+                        WarningKind.SPECIAL_TOKENS_NOT_SPLIT,
+                        WarningKind.INCOMPLETE_CACHED_MODEL)
+                .filter(kind -> kind != WarningKind.INCOMPLETE_CACHED_MODEL
+                        || named.hub().isEmpty())
+                .map(WarningKind::id)
+                .collect(Collectors.toSet());
+        return named.withUnreadParts(model).hints().stream()
+                .filter(hint -> !(accepted.contains(hint.name()) && new SavedSettings(storage, named.path()).exist()))
+                .toList();
     }
 
     /** Reads how the model in a folder was prompted in training, for inference and for recipes alike. */

@@ -39,9 +39,10 @@ final class ConsistencyScheduler implements Scheduler {
 
     @Override
     public Optional<Warning> hint() {
-        return Optional.of(WarningKind.DISTILLED_DIFFUSION_MODEL.of(
-                "a model with LCMScheduler is distilled for 2 to 8 steps and a guidance scale of 1 to 2;"
-                        + " the denoising loss of sft, raft and rpo undoes that distillation"));
+        return Optional.of(
+                WarningKind.DISTILLED_DIFFUSION_MODEL.of(
+                        "a model with LCMScheduler is distilled for 2 to 8 steps and a guidance scale of 1 to 2;"
+                                + " the denoising loss of sft, raft and rpo undoes that distillation, and the samplers' defaults do not suit it (train the undistilled model; or use RL with such steps and guidance)"));
     }
 
     @Override

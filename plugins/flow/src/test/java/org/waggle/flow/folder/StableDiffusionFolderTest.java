@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.waggle.common.architecture.Weight.Role;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Quantization;
+import org.waggle.common.recipe.WarningsRecipe;
 import org.waggle.common.warning.Warning;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.model.Model;
@@ -50,6 +51,17 @@ class StableDiffusionFolderTest {
                 .hasMessage("Cannot train a reward model from a model that generates image/png");
         assertThatThrownBy(() -> QuantizedModels.spec(spec, Quantization.NF4))
                 .hasMessageContaining("only language and reward models can be quantized");
+    }
+
+    @Test
+    void aDistilledModelStopsANewRunButNotInference() throws IOException {
+        TinyPipeline pipeline = TinyPipeline.create(root);
+        pipeline.scheduler("LCMScheduler", "'clip_sample': false, 'steps_offset': 1");
+
+        assertThat(pipeline.open().hints())
+                .map(hint -> hint.ofInference().name())
+                .filteredOn(new WarningsRecipe(false, List.of())::forbids)
+                .containsExactly("distilled-diffusion-model");
     }
 
     @Test
