@@ -279,7 +279,7 @@ def test_on_a_cluster_a_trl_script_keeps_a_reward_with_state(spark, tmp_path, fo
 
     def placed(reward):
         placement = Placement("auto", False, [], tmp_path, {}, follows_trl)
-        overrides(spark, "grpo", {"reward": reward}, Environment(), placement)
+        list(overrides(spark, "grpo", {"base_model": {"path": "m"}, "reward": reward}, Environment(), placement))
         return list(placement.in_script.values())
 
     def recorded(completions, **_):
