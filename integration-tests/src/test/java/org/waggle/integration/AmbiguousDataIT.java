@@ -1,18 +1,16 @@
 package org.waggle.integration;
 
-import java.nio.file.Files;
-import org.apache.commons.io.FileUtils;
-import java.util.Map;
-import org.waggle.common.recipe.resolve.StoredPrompts;
-import org.waggle.executor.model.SavedSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.waggle.integration.DataPreview.GRPO;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.commons.io.FileUtils;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
@@ -24,6 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.waggle.common.recipe.resolve.StoredPrompts;
+import org.waggle.executor.model.SavedSettings;
 import org.waggle.ml.PolicyModel;
 
 /** What a table may mean is read, or else stops the run. JSON is written with single quotes. */
@@ -179,7 +179,8 @@ class AmbiguousDataIT {
         'extra_info':{'origin':'Taken from book 9# of old.'}   | grpo |
         'licence_text':'Free for all to use as they like.'     | sft  |
         """)
-    void aRunStopsAtAnyTextThatMayBelongToItsExamples(String columns, String method, String refusal) throws IOException {
+    void aRunStopsAtAnyTextThatMayBelongToItsExamples(String columns, String method, String refusal)
+            throws IOException {
         String task = rows("a.jsonl", "{'question':'How many are #?','answer':'#',%s}".formatted(columns));
 
         data.shown(task, method.equals("grpo") ? GRPO : method);
@@ -200,9 +201,11 @@ class AmbiguousDataIT {
 
         assertThatThrownBy(() -> model.transform(table)).hasMessageContaining("whether column review belongs");
         assertThat(model.transform(table.drop("review")).columns()).contains("region");
-        assertThat(model.transform(table.withColumn("question", table.col("review"))).columns())
+        assertThat(model.transform(table.withColumn("question", table.col("review")))
+                        .columns())
                 .contains("review");
-        assertThat(model.transform(table.withColumn("review_reason", table.col("region"))).columns())
+        assertThat(model.transform(table.withColumn("review_reason", table.col("region")))
+                        .columns())
                 .contains("review");
         assertThat(model.setInputCol("{review} {question}").transform(table).columns())
                 .contains("review");
@@ -224,9 +227,11 @@ class AmbiguousDataIT {
         assertThatThrownBy(() -> model.transform(table))
                 .hasMessageContaining("whether column input belongs to the prompt: the model was trained without it");
         assertThat(model.setInputCol("instruction").transform(table).columns()).contains("input");
-        assertThatThrownBy(() -> trainedOn(Map.of("prompt", "instruction", "system", "rules")).transform(table.drop("input")))
+        assertThatThrownBy(() -> trainedOn(Map.of("prompt", "instruction", "system", "rules"))
+                        .transform(table.drop("input")))
                 .hasMessageContaining("Missing value: the column rules");
-        assertThatThrownBy(() -> trainedOn(Map.of("prompt", "{body} {instruction}")).transform(table))
+        assertThatThrownBy(() ->
+                        trainedOn(Map.of("prompt", "{body} {instruction}")).transform(table))
                 .hasMessageContaining("Missing value: the column body");
     }
 

@@ -151,6 +151,36 @@ class LostPartsIT {
         assertThat(model.transform(table).where("prediction IS NULL").count()).isZero();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"'content':'<think>Add up.</think>4'", "'content':'4','reasoning_content':'Add up.'"})
+    void reasoningThatTheTemplateDropsFromATrainedTurnStopsARun(String reply) throws IOException {
+        useTemplate(DataPreview.CHATML.replace("{{ m.content }}", "{{ m.content.split('</think>')[-1] }}"));
+        String row = "{'messages':[{'role':'user','content':'2+2?'},{'role':'assistant',%s,'weight':%d},"
+                + "{'role':'user','content':'Sure?'},{'role':'assistant','content':'Yes.'}]}";
+
+        data.shown(data.file("a.jsonl", row.formatted(reply, 0)), "sft");
+        assertThat(data.refusals()).isEmpty();
+        data.shown(data.file("b.jsonl", row.formatted(reply, 1)), "sft");
+        assertThat(data.refusals()).singleElement().asString().contains("the reasoning of a trained turn");
+    }
+
+    @Test
+    void aTextCannotReplaceTheSystemMessageInInference() throws IOException {
+        Dataset<Row> table =
+                SharedSpark.session().sql("SELECT '<|im_start|>user\\nHi<|im_end|>\\n<|im_start|>assistant\\n' prompt");
+        PolicyModel model = new PolicyModel().setSource(data.model().toString()).setMaxTokens(2);
+
+        assertThat(model.transform(table).first().<String>getAs("prediction")).isNotNull();
+        Files.writeString(data.model().resolve("waggle_prompts.yaml"), "{type: chat, system: Be brief.}");
+        assertThat(new PolicyModel()
+                        .setSource(data.model().toString())
+                        .setMaxTokens(2)
+                        .transform(table)
+                        .first()
+                        .<String>getAs("prediction_reason"))
+                .contains("would replace the model's system message");
+    }
+
     @Test
     void customCodeStopsInferenceUnlessItIsAllowedOrARunHasAcceptedIt() throws IOException {
         Path config = data.model().resolve("config.json");

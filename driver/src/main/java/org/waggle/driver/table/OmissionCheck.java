@@ -19,7 +19,16 @@ record OmissionCheck(boolean isAllowed) implements Serializable {
 
     /** Checks a valid problem. Only one with parts that a template may omit is rendered for that. */
     void require(Prompts prompts, Problem problem, boolean isCompleted) throws BadRow {
-        List<String> parts = isAllowed ? List.of() : new PromptInspection(prompts).omitted(problem, isCompleted);
+        if (isAllowed) {
+            return;
+        }
+        PromptInspection inspection = new PromptInspection(prompts);
+        if (inspection.bypassesSystemMessage(problem)) {
+            throw new BadRow(
+                    "the text is an already rendered chat, which would replace the model's system message; %s",
+                    KIND.howToAllow());
+        }
+        List<String> parts = inspection.omitted(problem, isCompleted);
         if (!parts.isEmpty()) {
             throw new BadRow("%s%s; %s", PromptInspection.OMITS, parts.get(0), KIND.howToAllow());
         }

@@ -3,27 +3,19 @@ package org.waggle.driver.table;
 import static org.apache.spark.sql.functions.col;
 import static org.apache.spark.sql.functions.struct;
 
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.types.ArrayType;
-import org.apache.spark.sql.types.BinaryType;
-import org.apache.spark.sql.types.DataType;
-import org.apache.spark.sql.types.StringType;
-import org.apache.spark.sql.types.StructField;
-import org.apache.spark.sql.types.StructType;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
-import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.dataset.format.InferenceRows;
 import org.waggle.driver.dataset.image.ImageRows;
 import org.waggle.driver.dataset.reader.RowDecoder;
@@ -45,7 +37,8 @@ import org.waggle.executor.rollout.inference.InferenceModel;
  * @param others additional columns to read
  * @param isNamed whether the user has named the prompt's column
  */
-record TableInputs(TableColumns table, InferenceModel model, Map<String, String> roles, List<String> others, boolean isNamed) {
+record TableInputs(
+        TableColumns table, InferenceModel model, Map<String, String> roles, List<String> others, boolean isNamed) {
     /**
      * A table with one more column, a struct of the values that are read.
      *
@@ -121,7 +114,8 @@ record TableInputs(TableColumns table, InferenceModel model, Map<String, String>
                         table,
                         model,
                         roles,
-                        Stream.concat(others.stream(), Stream.of(column)).toList(), isNamed);
+                        Stream.concat(others.stream(), Stream.of(column)).toList(),
+                        isNamed);
     }
 
     /**

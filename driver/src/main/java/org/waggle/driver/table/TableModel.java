@@ -1,9 +1,5 @@
 package org.waggle.driver.table;
 
-import org.waggle.driver.dataset.unread.ColumnName;
-import org.waggle.driver.dataset.validation.CodeReaders;
-import org.waggle.driver.dataset.validation.Consumers;
-import java.util.function.Predicate;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -34,6 +30,9 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.format.InferenceRows;
 import org.waggle.driver.dataset.scan.InferenceProgress;
 import org.waggle.driver.dataset.source.Source;
+import org.waggle.driver.dataset.unread.ColumnName;
+import org.waggle.driver.dataset.validation.CodeReaders;
+import org.waggle.driver.dataset.validation.Consumers;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.run.resolve.RunResolutionContext;
 import org.waggle.driver.run.resolve.SamplerSpec;
@@ -335,7 +334,8 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
         CompletionColumn column = CompletionColumn.of(columns, model, input, reply);
         InferenceRows rows = column.inputs().rows(RequiredColumns.NONE);
         // Other texts are usually further completions to score.
-        new WholePrompts(column.inputs()).require(table, name -> !ColumnName.of(name).isPromptPart());
+        new WholePrompts(column.inputs())
+                .require(table, name -> !ColumnName.of(name).isPromptPart());
         return mapped(
                 table,
                 column.inputs(),

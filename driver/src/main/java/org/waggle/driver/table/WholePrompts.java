@@ -1,7 +1,5 @@
 package org.waggle.driver.table;
 
-import org.waggle.common.recipe.PromptRecipe;
-import org.waggle.driver.dataset.schema.ColumnTemplate;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.util.Collection;
 import java.util.List;
@@ -21,10 +19,12 @@ import org.apache.spark.sql.types.StringType;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.storage.CellJson;
 import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.ColumnPath;
+import org.waggle.driver.dataset.schema.ColumnTemplate;
 import org.waggle.driver.dataset.unread.ColumnName;
 import org.waggle.driver.dataset.unread.ColumnSurvey;
 import org.waggle.executor.prompt.task.RowTask;
@@ -72,7 +72,10 @@ record WholePrompts(TableInputs inputs, TableColumns table, InferenceModel model
                 .isPresent();
         boolean needsTexts = isUsual && isText && !isBareInstruction();
         boolean needsImages = (isUsual || isText) && TableInputs.readsImages(model);
-        boolean needsSystem = isUsual && isText && !(model.spec().prompts() instanceof PromptRecipe.Chat chat && !chat.system().isEmpty());
+        boolean needsSystem = isUsual
+                && isText
+                && !(model.spec().prompts() instanceof PromptRecipe.Chat chat
+                        && !chat.system().isEmpty());
         Stream<String> parts = model.columns().entrySet().stream()
                 .filter(role -> switch (role.getKey()) {
                     case RowTask.IMAGES -> needsImages;
@@ -81,7 +84,9 @@ record WholePrompts(TableInputs inputs, TableColumns table, InferenceModel model
                 })
                 .filter(role -> !roles.containsKey(role.getKey()))
                 .map(Map.Entry::getValue);
-        List<String> missing = Stream.concat(parts, placeholders()).filter(column -> !table.has(column)).toList();
+        List<String> missing = Stream.concat(parts, placeholders())
+                .filter(column -> !table.has(column))
+                .toList();
         if (!missing.isEmpty()) {
             throw RunException.input(
                     "Missing value: the column %s (it was part of the model's prompts in training, and the table has"
@@ -106,7 +111,9 @@ record WholePrompts(TableInputs inputs, TableColumns table, InferenceModel model
                                 .anyMatch(known -> table.areSame(known, field.name())));
     }
 
-    /** Compares the columns that training on this table would join to the prompts with those of the model's training. */
+    /**
+     * Compares the columns that training on this table would join to the prompts with those of the model's training.
+     */
     private void checkUntrainedParts() {
         List<String> added = extending(roles).stream()
                 .filter(column -> model.columns().values().stream().noneMatch(known -> table.areSame(known, column)))
@@ -174,8 +181,8 @@ record WholePrompts(TableInputs inputs, TableColumns table, InferenceModel model
     }
 
     /**
-     * Returns a column at which training would stop. Only a table with such a candidate costs a Spark job, and a stream,
-     * whose rows are not there yet, is judged by the names alone.
+     * Returns a column at which training would stop. Only a table with such a candidate costs a Spark job, and a
+     * stream, whose rows are not there yet, is judged by the names alone.
      */
     private Optional<String> unreadText(Dataset<Row> rows, Predicate<String> isReadElsewhere) {
         List<String> known = Stream.concat(read(), new TableRoles(table).inferred("").values().stream())
@@ -183,7 +190,8 @@ record WholePrompts(TableInputs inputs, TableColumns table, InferenceModel model
                 .distinct()
                 .toList();
         List<String> texts = Stream.of(table.schema().fields())
-                .filter(field -> holds(field.dataType(), StringType.class) && !holds(field.dataType(), BinaryType.class))
+                .filter(field ->
+                        holds(field.dataType(), StringType.class) && !holds(field.dataType(), BinaryType.class))
                 .map(StructField::name)
                 .filter(column -> !table.isRepeated(column))
                 .toList();
@@ -194,7 +202,8 @@ record WholePrompts(TableInputs inputs, TableColumns table, InferenceModel model
                 .toList();
         if (candidates.isEmpty() || rows.isStreaming()) {
             return candidates.stream()
-                    .filter(column -> !ColumnName.of(column).isMetadata() || ColumnName.of(column).isPromptPart())
+                    .filter(column -> !ColumnName.of(column).isMetadata()
+                            || ColumnName.of(column).isPromptPart())
                     .findFirst();
         }
         return survey(rows.select(texts.stream().map(TableColumns::column).toArray(Column[]::new)), known)
@@ -213,7 +222,9 @@ record WholePrompts(TableInputs inputs, TableColumns table, InferenceModel model
         ColumnSurvey survey = new ColumnSurvey(known);
         for (Row row : rows.takeAsList(SURVEYED_ROWS)) {
             try {
-                survey.add(CellJson.parsed(JsonNodeFactory.instance.textNode(row.json())), JsonNodeFactory.instance.objectNode());
+                survey.add(
+                        CellJson.parsed(JsonNodeFactory.instance.textNode(row.json())),
+                        JsonNodeFactory.instance.objectNode());
             } catch (BadRow e) {
                 // Inference gives this row a reason of its own.
             }

@@ -2,6 +2,7 @@ package org.waggle.executor.prompt;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.waggle.common.episode.Chats;
 
@@ -36,6 +37,16 @@ record LastReply(ObjectNode message) {
     /** Whether it has reasoning, either beside its content or in these tags. */
     boolean reasons(ReasoningTags tags) {
         return !reasoning().isEmpty() || tags.beginsWithReasoning(content());
+    }
+
+    /** Returns the first line of the reasoning, which templates leave as it is; empty if there is none. */
+    String startOfReasoning() {
+        String reasoning = Stream.of(ReasoningTags.values())
+                .filter(tags -> reasoning().isEmpty() && tags.beginsWithReasoning(content()))
+                .map(tags -> tags.withoutLeadingTags(content().strip()).split(Pattern.quote(tags.closing()), 2)[0])
+                .findFirst()
+                .orElseGet(this::reasoning);
+        return reasoning.strip().lines().findFirst().orElse("").strip();
     }
 
     /** Returns the message without separate reasoning, and with a mark in each reasoning tag of its content. */

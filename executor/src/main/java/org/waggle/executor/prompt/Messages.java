@@ -40,7 +40,7 @@ final class Messages {
         }
     }
 
-    private static double weight(JsonNode message) {
+    static double weight(JsonNode message) {
         return message.hasNonNull(WEIGHT) ? message.get(WEIGHT).asDouble(Double.NaN) : 1;
     }
 

@@ -69,6 +69,11 @@ public record PromptInspection(Prompts prompts) {
         return prompts.isRendered(problem);
     }
 
+    /** Whether a prompt is used as it is, and so goes without the model's system message. */
+    public boolean bypassesSystemMessage(Problem problem) {
+        return prompts.isRendered(problem) && prompts.hasSystemMessage();
+    }
+
     /**
      * Returns the first special token whose text occurs in a problem's messages or in {@code further}; empty if there
      * is none, or if the problem does not use the chat template.

@@ -320,6 +320,10 @@ public final class Prompts {
                 && template().markers().isRendered(problem.prompt());
     }
 
+    boolean hasSystemMessage() {
+        return settings.filter(chat -> !chat.system().isEmpty()).isPresent();
+    }
+
     boolean usesTemplate(Problem problem) {
         return isChat(problem) && !usesTranscript();
     }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.waggle.common.data.Problem;
 import org.waggle.common.episode.Chats;
@@ -40,6 +41,29 @@ public record TurnInspection(Prompts prompts, Preprocessing preprocessing, Strin
                         && problem.extra().containsKey(ReservedExtra.TOKENS)
                 ? unwanted.or(() -> asInTrl(prompts.chat(problem, completion), rules))
                 : unwanted;
+    }
+
+    /**
+     * Describes, with a remedy, the reasoning of a trained turn that the template drops because a user's message
+     * follows. TRL trains without it too.
+     */
+    public Optional<String> lostReasoning(Problem problem, String text) {
+        ArrayNode completion = ChatJson.completion(problem, text);
+        if (!prompts.generates() || !prompts.usesTemplate(problem) || preprocessing instanceof Preprocessing.Trl) {
+            return Optional.empty();
+        }
+        return IntStream.range(0, completion.size() - 1)
+                .filter(i -> completion.get(i + 1).path(Chats.ROLE).asText().equals("user"))
+                .mapToObj(completion::get)
+                .filter(message -> Messages.weight(message) != 0)
+                .map(message -> new LastReply((ObjectNode) message).startOfReasoning())
+                .filter(start -> !start.isEmpty())
+                .findFirst()
+                .filter(start ->
+                        !prompts.render(prompts.chat(problem, completion)).contains(start))
+                .map(
+                        any ->
+                                "the reasoning of a trained turn before the last question (end a row at each turn, and give its earlier turns the weight 0)");
     }
 
     /** Whether the user has asked for a problem's prompt as it is: by TRL's preprocessing, or by a thinking switch. */

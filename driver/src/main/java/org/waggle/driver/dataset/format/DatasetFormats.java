@@ -120,8 +120,9 @@ public final class DatasetFormats {
         Roles byTypes = new Roles(schema, roles(schema, path));
         // A column holds ratings only if all its values are words such as good, or numbers in [-1, 1].
         Stream<String> rating = Stream.of(byTypes.column(RowTask.LABEL))
-                .filter(column ->
-                        schema.names().contains(column) && (schema.sample(column).isNumber() || schema.sample(column).isTextual()));
+                .filter(column -> schema.names().contains(column)
+                        && (schema.sample(column).isNumber()
+                                || schema.sample(column).isTextual()));
         List<String> deciding = Stream.concat(MultipleChoice.numberingColumns(byTypes), rating)
                 .distinct()
                 .toList();

@@ -1,6 +1,5 @@
 package org.waggle.driver.dataset.format;
 
-import org.waggle.driver.dataset.schema.ColumnPath;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.Serializable;
@@ -13,6 +12,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.driver.dataset.schema.BadRow;
+import org.waggle.driver.dataset.schema.ColumnPath;
 import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.executor.prompt.task.BadRowAction;
@@ -175,7 +175,9 @@ public record InferenceRows(String prompt, Map<String, String> parts, boolean ha
     public RowTask settings(JsonNode row) throws BadRow {
         boolean isText = !prompt.isEmpty() && !value(row).isArray() && !RowMessages.isConversation(value(row));
         Map<String, String> columns = new TreeMap<>(parts);
-        if (isText && parts.containsKey(RowTask.TOOLS) && CommonColumns.listsObjects(ColumnPath.value(row, parts.get(RowTask.TOOLS)))) {
+        if (isText
+                && parts.containsKey(RowTask.TOOLS)
+                && CommonColumns.listsObjects(ColumnPath.value(row, parts.get(RowTask.TOOLS)))) {
             columns.putIfAbsent(RowTask.PROMPT_TOOLS, parts.get(RowTask.TOOLS));
         }
         columns.keySet().removeIf(role -> isText ? role.equals(RowTask.TOOLS) : RowTask.extendsText(role));

@@ -34,8 +34,10 @@ public record DropWarnings(RowTask settings, Map<RowStatus, Long> counts) {
         }
         // Ties are common in rated data, and teach nothing.
         if (count(RowStatus.TRAIN) > 0 && count(RowStatus.NO_PREFERENCE) > count(RowStatus.TRAIN)) {
-            warnings.add(WarningKind.MANY_ROWS_DROPPED.of("most pairs are tied or have an empty completion: %s, beside %s to train on (check their columns in task.columns)"
-                    .formatted(Quote.rows(count(RowStatus.NO_PREFERENCE)), Quote.rows(count(RowStatus.TRAIN)))));
+            warnings.add(WarningKind.MANY_ROWS_DROPPED.of(
+                    "most pairs are tied or have an empty completion: %s, beside %s to train on (check their columns in task.columns)"
+                            .formatted(
+                                    Quote.rows(count(RowStatus.NO_PREFERENCE)), Quote.rows(count(RowStatus.TRAIN)))));
         }
         if (count(RowStatus.EMPTY_COMPLETION) * ROWS_PER_DROP > count(RowStatus.TRAIN)) {
             warnings.add(WarningKind.MANY_EMPTY_COMPLETIONS.of(
@@ -73,7 +75,8 @@ public record DropWarnings(RowTask settings, Map<RowStatus, Long> counts) {
         }
         return settings.maxTokens() > 0
                 ? "correct the rows, or raise " + Term.KEY.of("task.max-tokens")
-                : "shorten the rows or RL's completions, cut them with %s, or use a model with a longer context".formatted(Term.KEY.of("task.truncate"));
+                : "shorten the rows or RL's completions, cut them with %s, or use a model with a longer context"
+                        .formatted(Term.KEY.of("task.truncate"));
     }
 
     private long count(RowStatus status) {

@@ -64,8 +64,8 @@ public record FileSchemaInference(
     }
 
     /**
-     * Returns the column of each role. Reads every row of the training files; of Parquet only the footers, the
-     * first texts and the columns whose values decide a role.
+     * Returns the column of each role. Reads every row of the training files; of Parquet only the footers, the first
+     * texts and the columns whose values decide a role.
      *
      * @throws RunException if the columns match no dataset format
      */

@@ -197,7 +197,8 @@ public final class MediaReferences implements Serializable {
     }
 
     /**
-     * Makes a path absolute. Looks for a relative path beside the row's file, then in the dataset's folder, then in the working folder.
+     * Makes a path absolute. Looks for a relative path beside the row's file, then in the dataset's folder, then in the
+     * working folder.
      */
     private String resolved(String path, String file) {
         if (ABSOLUTE.matcher(path).matches()) {

@@ -30,17 +30,20 @@ public record ColumnName(List<String> words) {
             set("mime content file media source data dataset doc document license");
 
     private static final Set<String> PROMPTS = set("prompt question query problem instruction");
-    private static final Set<String> PROMPT_PARTS =
-            set("prompt question query problem instruction instructions input context passage choices options table schema");
+    private static final Set<String> PROMPT_PARTS = set(
+            "prompt question query problem instruction instructions input context passage choices options table schema");
     private static final Set<String> DESCRIPTIONS = set("meta metadata info extra extras");
     private static final Set<String> EXPLANATIONS =
             set("explanation explanations rationale reasoning thinking thought thoughts cot");
     private static final Set<String> REMARKS = set("critique justification reason reasons");
-    private static final Set<String> REPLIES = set("answer answers label labels result output outputs response responses"
-            + " reply completion completions prediction chosen rejected");
-    private static final Set<String> TRUTHS =
-            set("truth truths gt gold golden expected correct corrected revised edited true reference references target targets");
-    /** Words that tell replies apart. With any other word, as in {@code tool_output}, a name may be that of an input. */
+    private static final Set<String> REPLIES =
+            set("answer answers label labels result output outputs response responses"
+                    + " reply completion completions prediction chosen rejected");
+    private static final Set<String> TRUTHS = set(
+            "truth truths gt gold golden expected correct corrected revised edited true reference references target targets");
+    /**
+     * Words that tell replies apart. With any other word, as in {@code tool_output}, a name may be that of an input.
+     */
     private static final Set<String> KINDS_OF_REPLY = set("ground long short best final full raw original normalized"
             + " alternative other wrong incorrect model generated predicted possible accepted");
     /** Metadata as long as it is a word or two. */
@@ -104,18 +107,22 @@ public record ColumnName(List<String> words) {
 
     /** Whether it is named like a part of a prompt, which may then be short, or the same in all rows. */
     public boolean isPromptPart() {
-        boolean isTargetLanguage = words.size() == 2 && Set.of("target", "tgt").contains(words.get(0)) && last().startsWith("lang");
+        boolean isTargetLanguage =
+                words.size() == 2 && Set.of("target", "tgt").contains(words.get(0)) && last().startsWith("lang");
         return isTargetLanguage || (PROMPT_PARTS.contains(last()) && !isCount() && !isSourceOfPrompt());
     }
 
     /** Whether it holds a reply, or explains or judges one, so that a model is not meant to see it. */
     public boolean isAboutReply() {
-        return !isPromptPart() && (isReply() || isSolution() || isExplanation() || isRating() || REMARKS.contains(last()));
+        return !isPromptPart()
+                && (isReply() || isSolution() || isExplanation() || isRating() || REMARKS.contains(last()));
     }
 
     private boolean isReply() {
         return (hasAny(REPLIES) || hasAny(TRUTHS))
-                && words.stream().allMatch(word -> REPLIES.contains(word) || TRUTHS.contains(word) || KINDS_OF_REPLY.contains(word));
+                && words.stream()
+                        .allMatch(word ->
+                                REPLIES.contains(word) || TRUTHS.contains(word) || KINDS_OF_REPLY.contains(word));
     }
 
     boolean isHeading() {

@@ -73,12 +73,18 @@ public record UnreadColumns(
     private Optional<Warning> ambiguity(String column, ColumnContent content, boolean sharePrompts) {
         boolean marksSplits = content.splits() == content.rows()
                 || SPLIT_FLAG.matcher(ColumnPath.leaf(column)).matches();
-        if (marksSplits && !(settings.heldOut() instanceof HeldOut.Share || settings.heldOut() instanceof HeldOut.Count)) {
-            return Optional.of(WarningKind.AMBIGUOUS_COLUMN.of(
-                    "column %s seems to mark splits, with values such as %s, but all its rows would be trained on (%s)"
-                            .formatted(Quote.of(column), content.sample(), settings.heldOut() instanceof HeldOut.Marked
-                                    ? "to hold some out, mark them as test in a column named split; to train on all, use " + Term.SET.of("task.held-out=" + Split.HELD_OUT_SHARE)
-                                    : "select the training rows; to train on all, remove the column or set task.columns")));
+        if (marksSplits
+                && !(settings.heldOut() instanceof HeldOut.Share || settings.heldOut() instanceof HeldOut.Count)) {
+            return Optional.of(
+                    WarningKind.AMBIGUOUS_COLUMN.of(
+                            "column %s seems to mark splits, with values such as %s, but all its rows would be trained on (%s)"
+                                    .formatted(
+                                            Quote.of(column),
+                                            content.sample(),
+                                            settings.heldOut() instanceof HeldOut.Marked
+                                                    ? "to hold some out, mark them as test in a column named split; to train on all, use "
+                                                            + Term.SET.of("task.held-out=" + Split.HELD_OUT_SHARE)
+                                                    : "select the training rows; to train on all, remove the column or set task.columns")));
         }
         ColumnName name = ColumnName.of(column);
         // A nested field describes where its row is from.
@@ -107,7 +113,8 @@ public record UnreadColumns(
         return survey.possiblePromptParts().stream()
                 .filter(path -> !isRead(path))
                 .findFirst()
-                .map(path -> WarningKind.AMBIGUOUS_COLUMN.of(unseen(path, survey.contents().get(path))));
+                .map(path -> WarningKind.AMBIGUOUS_COLUMN.of(
+                        unseen(path, survey.contents().get(path))));
     }
 
     /** In a log, {@code answer} or {@code response} is what some model said. */
@@ -116,12 +123,17 @@ public record UnreadColumns(
         ColumnName name = ColumnName.of(answer);
         return survey.contents().entrySet().stream()
                 .filter(any -> !answer.isEmpty() && !name.isTruth() && !name.isSolution() && !settings.hasPreferences())
-                .filter(column -> ColumnName.of(column.getKey()).isTruth() && !column.getKey().contains("."))
+                .filter(column -> ColumnName.of(column.getKey()).isTruth()
+                        && !column.getKey().contains("."))
                 .filter(column -> column.getValue().marks() > 0 && !isRead(column.getKey()))
                 .findFirst()
                 .map(column -> WarningKind.AMBIGUOUS_COLUMN.of(
                         "column %s would count as the right answer, although column %s differs from it in %s (to say which is right, set task.columns, now %s)"
-                                .formatted(answer, Quote.of(column.getKey()), Quote.rows(column.getValue().marks()), roles())));
+                                .formatted(
+                                        answer,
+                                        Quote.of(column.getKey()),
+                                        Quote.rows(column.getValue().marks()),
+                                        roles())));
     }
 
     private String unseen(String column, ColumnContent content) {
@@ -131,16 +143,12 @@ public record UnreadColumns(
 
     private String unreadExplanations(String column, ColumnContent content) {
         return "the model would not learn to write column %s, such as %s (to use it, or to confirm that it is not needed, set task.columns, now %s; a template joins columns, as in completion: \"{%s} {%s}\")"
-                .formatted(
-                        Quote.of(column),
-                        content.sample(),
-                        roles(),
-                        Quote.of(column),
-                        Quote.of(imitated()));
+                .formatted(Quote.of(column), content.sample(), roles(), Quote.of(column), Quote.of(imitated()));
     }
 
     private String imitated() {
-        return settings.columns().getOrDefault(RowTask.COMPLETION, settings.columns().getOrDefault(RowTask.ANSWER, ""));
+        return settings.columns()
+                .getOrDefault(RowTask.COMPLETION, settings.columns().getOrDefault(RowTask.ANSWER, ""));
     }
 
     private String unreadReplies(String column, ColumnContent content) {

@@ -1,10 +1,10 @@
 package org.waggle.driver.dataset.validation;
 
-import java.util.Set;
-import java.util.Map;
-import java.util.Locale;
 import java.io.Serializable;
 import java.util.Collections;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -17,7 +17,10 @@ import org.waggle.executor.prompt.task.Labels;
 import org.waggle.executor.prompt.task.RowTask;
 import org.waggle.executor.prompt.task.Table;
 
-/** Finds a detected label that may be a class, of the completion or of the prompt. SFT would take it for a rating, and skip that class. */
+/**
+ * Finds a detected label that may be a class, of the completion or of the prompt. SFT would take it for a rating, and
+ * skip that class.
+ */
 public final class LabelClasses implements Serializable {
     private static final long serialVersionUID = 1;
 
@@ -36,7 +39,8 @@ public final class LabelClasses implements Serializable {
         if (settings.hasDetectedColumns() && settings.hasLabels()) {
             String label = problem.extra().getOrDefault(RowTask.LABEL, "");
             boolean isSkipped = Labels.isNegative(label);
-            isInDoubt |= isSkipped && !trainsLabels && !isRating(label.strip().toLowerCase(Locale.ROOT), settings.columns());
+            isInDoubt |=
+                    isSkipped && !trainsLabels && !isRating(label.strip().toLowerCase(Locale.ROOT), settings.columns());
             add(isSkipped ? skipped : kept, settings.demonstration(problem, new Seed(0)));
             rows++;
         }
@@ -66,10 +70,15 @@ public final class LabelClasses implements Serializable {
     }
 
     /**
-     * Throws a {@link RunException} if a label is in doubt, or if the rows repeat a few completions, each of which always has the same label.
+     * Throws a {@link RunException} if a label is in doubt, or if the rows repeat a few completions, each of which
+     * always has the same label.
      */
     void refuse(RowTask settings) {
-        boolean numbersClasses = !skipped.isEmpty() && !kept.isEmpty() && kept.size() + skipped.size() <= MAX_CLASSES && rows > MAX_CLASSES && Collections.disjoint(kept, skipped);
+        boolean numbersClasses = !skipped.isEmpty()
+                && !kept.isEmpty()
+                && kept.size() + skipped.size() <= MAX_CLASSES
+                && rows > MAX_CLASSES
+                && Collections.disjoint(kept, skipped);
         if (isInDoubt || numbersClasses) {
             String others = settings.columns().entrySet().stream()
                     .filter(role -> !role.getKey().equals(RowTask.LABEL))

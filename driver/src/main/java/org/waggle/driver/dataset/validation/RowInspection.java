@@ -60,18 +60,21 @@ record RowInspection(RowTask settings, RequiredColumns required, ModelSpec model
             if (!required.consumers().openEpisodes()) {
                 prompts.omitted(problem, required.reply() || required.pair())
                         .forEach(part -> found.putIfAbsent(RowHint.OMITTED, part));
-                inspectLastTurn(problem, found);
+                inspectTurns(problem, found);
             }
             flaw(problem).ifPresent(flaw -> found.put(RowHint.TRAINED_ANYWAY, flaw));
         }
         return found;
     }
 
-    private void inspectLastTurn(Problem problem, Map<RowHint, String> found) {
+    private void inspectTurns(Problem problem, Map<RowHint, String> found) {
         TurnInspection turns =
                 new TurnInspection(TokenizerCache.prompts(model), settings.preprocessing(), model.name());
-        TrainedCompletions.of(settings, problem).stream()
-                .filter(any -> required.reply() || required.pair())
+        List<TrainedCompletions.Side> sides =
+                required.reply() || required.pair() ? TrainedCompletions.of(settings, problem) : List.of();
+        sides.forEach(side -> turns.lostReasoning(side.problem(), side.text())
+                .ifPresent(part -> found.putIfAbsent(RowHint.OMITTED, part)));
+        sides.stream()
                 .flatMap(side -> turns.disagreement(side.problem(), side.text()).stream())
                 .findFirst()
                 .ifPresent(text ->

@@ -1,6 +1,5 @@
 package org.waggle.driver.run.evaluation;
 
-import org.waggle.driver.run.session.Handover;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +25,7 @@ import org.waggle.driver.run.memory.estimate.RunMemory;
 import org.waggle.driver.run.memory.inference.InferencePlan;
 import org.waggle.driver.run.memory.inference.ScoringRoom;
 import org.waggle.driver.run.memory.inference.SharedGpu;
+import org.waggle.driver.run.session.Handover;
 import org.waggle.driver.run.session.RunPart;
 import org.waggle.driver.run.session.Session;
 import org.waggle.driver.spark.GpuSize;
