@@ -8,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.spark.ml.Model;
@@ -164,6 +166,39 @@ class RewardEvaluatorIT {
                 "3+3=",
                 "'answer'",
                 "the reward exact-match needs it");
+    }
+
+    @Test
+    void anUnfinishedCompletionIsPaidOnlyForAnAnswerThatItStated() {
+        String columns = "question string, answer string, prediction string, prediction_reason string";
+        BiFunction<String, String, Double> score = (text, reason) ->
+                evaluator("numeric").evaluate(table(columns, RowFactory.create("5+7=", "12", text, reason)));
+        String cut = "cut off at the limit of 9 tokens";
+
+        assertThat(score.apply("so we get 12", "")).isEqualTo(1);
+        assertThat(score.apply("so we get 12", cut)).isZero();
+        assertThat(score.apply("<answer>12</answer> as", cut)).isEqualTo(1);
+        assertThat(score.apply("<answer>12</answer> or", cut + " inside its reasoning"))
+                .isZero();
+        assertThat(score.apply("so we get 12", "ended inside its reasoning")).isZero();
+    }
+
+    @Test
+    void reasoningThatTheTemplateOpenedIsNotScoredAsTheReply() throws IOException {
+        Dataset<Row> result = new PolicyModel()
+                .setSource(ReasoningModels.opening(folder.resolve("thinker")).toString())
+                .setMaxTokens(3)
+                .transform(table("question string, answer string", RowFactory.create("5+7=", "12")));
+        Function<String, Dataset<Row>> finished = text -> result.withColumn("prediction", functions.lit(text))
+                .withMetadata("prediction", result.schema().apply("prediction").metadata())
+                .withColumn("prediction_reason", functions.lit(null));
+
+        assertThat(result.first().<String>getAs("prediction_reason"))
+                .isEqualTo("cut off at the limit of 3 tokens inside its reasoning");
+        assertThat(evaluator("{type: regex, pattern: '(?s).*'}").evaluate(result))
+                .isZero();
+        assertThat(evaluator("format-tags").evaluate(finished.apply("hm</think><answer>12</answer>")))
+                .isEqualTo(1);
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Problem;
@@ -25,6 +26,7 @@ import org.waggle.driver.table.RowsWithColumns.Input;
 import org.waggle.driver.table.RowsWithColumns.Result;
 import org.waggle.executor.model.policy.OpenPolicy;
 import org.waggle.executor.prompt.image.ImageFile;
+import org.waggle.executor.rollout.ReasoningTokens;
 
 /**
  * Turns rows into requests for completions.
@@ -68,11 +70,16 @@ record Requests(
                 refused.add(Result.none(String.valueOf(e.getMessage())));
             }
         }
-        Iterator<List<Completion>> completions = sampler.apply(requests).iterator();
+        List<List<Completion>> completions = sampler.apply(requests);
+        Iterator<List<Result>> results = IntStream.range(0, requests.size())
+                .mapToObj(i -> completions.get(i).stream()
+                        .map(each -> ReasoningTokens.noted(
+                                policy.tokenizer(), requests.get(i).prompt(), each))
+                        .map(result)
+                        .toList())
+                .iterator();
         return refused.stream()
-                .map(no -> no == null
-                        ? completions.next().stream().map(result).toList()
-                        : Collections.nCopies(draws.samples(), no))
+                .map(no -> no == null ? results.next() : Collections.nCopies(draws.samples(), no))
                 .toList();
     }
 

@@ -62,6 +62,6 @@ record RowEpisodes(Requests requests, SamplingSettings settings, EpisodeRunner r
         boolean endsInCall = !episode.lastTurn().orElseThrow().action().calls().isEmpty();
         return endsInCall && episode.end() != Trajectory.End.TERMINATED
                 ? new Result(null, "the episode ended in a tool call (%s)".formatted(episode.end()), transcript)
-                : new Result(completion.text(), Result.ofText(completion).reason(), transcript);
+                : new Result(completion.text(), Ending.reason(completion), transcript);
     }
 }

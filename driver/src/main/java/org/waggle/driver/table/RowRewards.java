@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.spark.sql.Row;
+import org.apache.spark.sql.types.StructField;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.ScoredGroup;
@@ -29,11 +30,11 @@ import org.waggle.executor.score.ScoreWorker;
 
 /**
  * Scores the rows of a partition, each as a group of one. A row holds a struct of the values that are read, the
- * completion, the reason why it has none, and the index of its sample.
+ * completion, the reason why it is missing or unfinished, and the index of its sample.
  *
  * @param decoder reads the struct
  * @param tokenizer the files of the model that tokenizes the completions; empty for none
- * @param output the name of the column of completions, for messages
+ * @param output the column of completions
  */
 record RowRewards(
         RowDecoder decoder,
@@ -41,7 +42,7 @@ record RowRewards(
         RequiredColumns required,
         ScoreWorker rewards,
         Map<String, String> tokenizer,
-        String output)
+        StructField output)
         implements Serializable {
     /** Rows that are scored together, so that a reward behind a server can take concurrent requests. */
     private static final int BATCH = 256;
@@ -87,12 +88,15 @@ record RowRewards(
             JsonNode json = decoder.decode(values);
             shown = json;
             if (row.isNullAt(1)) {
-                throw new BadRow("column '%s' is null%s", output, row.isNullAt(2) ? "" : ": " + row.getString(2));
+                throw new BadRow(
+                        "column '%s' is null%s", output.name(), row.isNullAt(2) ? "" : ": " + row.getString(2));
             }
             Problem problem = problem(json, values);
             // Seeds a reward by content, so that scores do not depend on partitions.
             int ordinal = (problem.id() + row.getString(1) + row.getString(3)).hashCode() & Integer.MAX_VALUE;
-            return scorer.group(ordinal, problem, List.of(row.getString(1)), Map.of());
+            Group text = scorer.group(ordinal, problem, List.of(row.getString(1)), Map.of());
+            return text.with(
+                    List.of(Ending.restored(text.completions().get(0), row.getString(2), Ending.opened(output))));
         } catch (BadRow e) {
             throw unscored(shown, e.marked());
         } catch (RunException e) {

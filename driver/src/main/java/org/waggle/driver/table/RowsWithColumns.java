@@ -18,7 +18,6 @@ import org.apache.spark.util.LongAccumulator;
 import org.apache.spark.util.TaskCompletionListener;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Completion;
-import org.waggle.common.data.StopReason;
 import org.waggle.driver.dataset.image.RowImages;
 import org.waggle.driver.dataset.reader.RowDecoder;
 import org.waggle.driver.dataset.schema.BadRow;
@@ -109,10 +108,9 @@ final class RowsWithColumns implements Iterator<Row> {
             return new Result(value, null, null);
         }
 
-        /** Returns a completion's text, with a reason if it has not ended by itself. */
+        /** Returns a completion's text, with a reason if it is unfinished. */
         static Result ofText(Completion completion) {
-            String cut = "cut off at the limit of %d tokens".formatted(completion.length());
-            return new Result(completion.text(), completion.stop() == StopReason.LENGTH ? cut : null, null);
+            return new Result(completion.text(), Ending.reason(completion), null);
         }
 
         static Result none(String reason) {

@@ -197,7 +197,7 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
         requireVariety(settings, draws);
         InferenceHints.printIgnored(model.spec(), settings);
         Requests requests = requests(table, inputs, draws, RequiredColumns.NONE, isRandom(settings));
-        TableColumns result = columns.withOutput(output, DataTypes.StringType);
+        TableColumns result = columns.withCompletions(output, model.spec());
         return sampled(
                 table, inputs, requests, result.withSamples(output, draws), new RowCompletions(requests, settings));
     }
@@ -226,7 +226,7 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
         RequiredColumns required =
                 RequiredColumns.NONE.with(runner.environment().component());
         Requests requests = requests(table, inputs, draws, required, isRandom(settings));
-        StructType result = columns.withOutput(output, DataTypes.StringType)
+        StructType result = columns.withCompletions(output, model.spec())
                 .with(output + EPISODE, DataTypes.StringType)
                 .withSamples(output, draws);
         return sampled(table, inputs, requests, result, new RowEpisodes(requests, settings, runner))
@@ -262,7 +262,7 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
         TableInputs inputs = runner.channels().isEmpty() ? all.ofPrompts() : all;
         Requests requests =
                 requests(table, inputs, draws, required, !sampler.ignoresSeed() && isRandom(sampler.settings()));
-        StructType result = columns.withOutput(output, DataTypes.StringType).withSamples(output, draws);
+        StructType result = columns.withCompletions(output, model.spec()).withSamples(output, draws);
         return sampled(table, inputs, requests, result, new RowSearch(requests, prepared.withCode()));
     }
 

@@ -100,7 +100,7 @@ public record TableRewards(String reward, String prediction, String input, Strin
                                         .model()
                                         .spec()
                                         .files(),
-                        output));
+                        table.schema().apply(output)));
         Dataset<Row> rows = table.select(
                 struct(source.columns().toArray(Column[]::new)),
                 TableColumns.column(output),

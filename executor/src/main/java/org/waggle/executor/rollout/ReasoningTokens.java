@@ -31,7 +31,8 @@ public final class ReasoningTokens {
                 .toList());
     }
 
-    static Completion noted(Tokenizer tokenizer, int[] prompt, Completion completion) {
+    /** As {@link #noted(ModelSpec, Group)}, for one completion of a prompt's tokens. */
+    public static Completion noted(Tokenizer tokenizer, int[] prompt, Completion completion) {
         int[] all = IntStream.concat(IntStream.of(prompt), IntStream.of(completion.tokens()))
                 .toArray();
         int start = prompt.length + completion.textStart();

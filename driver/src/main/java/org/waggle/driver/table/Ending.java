@@ -1,0 +1,65 @@
+package org.waggle.driver.table;
+
+import java.util.Optional;
+import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.Metadata;
+import org.apache.spark.sql.types.MetadataBuilder;
+import org.apache.spark.sql.types.StructField;
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.data.Completion;
+import org.waggle.common.data.StopReason;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.rollout.ReasoningHabit;
+
+/**
+ * What a table keeps of a completion besides its text, so that rewards can read it as in training. Stored tables have
+ * these words in their column of reasons, so they must not change.
+ */
+final class Ending {
+    private static final String CUT = "cut off at the limit of ";
+    private static final String IN_REASONING = " inside its reasoning";
+    private static final String OPENED = "waggle.opened";
+
+    private Ending() {}
+
+    /** Returns the reason why a completion is unfinished; null if it is finished. */
+    static @Nullable String reason(Completion completion) {
+        if (completion.stop() == StopReason.LENGTH) {
+            return CUT + completion.length() + " tokens" + (completion.endsInReasoning() ? IN_REASONING : "");
+        }
+        return completion.endsInReasoning() ? "ended" + IN_REASONING : null;
+    }
+
+    /** Returns a column for a model's completions, whose metadata has the tags that its chat template opens. */
+    static StructField column(String name, ModelSpec model) {
+        String opened = ReasoningHabit.of(model).opened();
+        Metadata metadata = opened.isEmpty()
+                ? Metadata.empty()
+                : new MetadataBuilder().putString(OPENED, opened).build();
+        return new StructField(name, DataTypes.StringType, true, metadata);
+    }
+
+    /** Returns the tags that precede the completions in a {@link #column}; empty if there are none. */
+    static String opened(StructField column) {
+        return column.metadata().contains(OPENED) ? column.metadata().getString(OPENED) : "";
+    }
+
+    /**
+     * Returns a completion that was made from a text, as it was when it was generated.
+     *
+     * @param reason what {@link #reason} has returned
+     * @param opened what {@link #opened} returns. A row may have turned reasoning off, so only its reason tells whether
+     *     those tags are still open.
+     */
+    static Completion restored(Completion text, @Nullable String reason, String opened) {
+        String why = Optional.ofNullable(reason).orElse("");
+        StopReason stop = why.startsWith(CUT) ? StopReason.LENGTH : text.stop();
+        Completion ended = new Completion(
+                text.sample(), text.tokens(), text.text(), text.trace(), stop, text.origin(), text.extra());
+        boolean isUnfinished = why.endsWith(IN_REASONING) || text.endsInReasoning();
+        Completion noted = opened.isEmpty() ? ended : ended.with(Completion.OPENED, opened);
+        return noted.endsInReasoning() == isUnfinished
+                ? noted
+                : noted.with(Completion.ENDS_IN_REASONING, String.valueOf(isUnfinished));
+    }
+}
