@@ -141,7 +141,8 @@ class CommandsIT {
         JsonNode measured = new ObjectMapper().readTree(done(outcome));
         assertThat(measured.fieldNames())
                 .toIterable()
-                .containsExactlyInAnyOrder("maj@1", "maj@2", "maj@4", "mean-score", "pass@1", "pass@2", "pass@4");
+                .containsExactlyInAnyOrder(
+                        "cut-off", "maj@1", "maj@2", "maj@4", "mean-score", "pass@1", "pass@2", "pass@4");
         assertThat(measured.at("/pass@4/mean").doubleValue())
                 .isBetween(measured.at("/pass@1/mean").doubleValue(), 1.0);
         assertThat(outcome.err()).contains("2 to train on, 3 held out");

@@ -30,6 +30,8 @@ class TaskFlagsIT {
     @TempDir
     private Path folder;
 
+    private String model = VllmRuns.MODEL.toString();
+
     @BeforeEach
     void write() throws IOException {
         Files.writeString(folder.resolve("recorder.py"), RECORDER.formatted(folder.resolve("seen.jsonl")));
@@ -74,6 +76,51 @@ class TaskFlagsIT {
     }
 
     @Test
+    void allRowsAreScoredUnlessTheDataOrTheUserNamesASplit() throws IOException {
+        String all = Files.write(folder.resolve("all.jsonl"), rows(0, 300)).toString();
+        List<String> marked = IntStream.range(0, 40)
+                .mapToObj(n -> "{\"prompt\": \"%d?\", \"split\": \"%s\"}".formatted(n, n < 7 ? "test" : "train"))
+                .toList();
+
+        assertThat(greedy(SharedSpark.MASTER, all, "--set=engine.slots=64").out())
+                .containsPattern("(?m)^pass@1 +0.1000")
+                .containsPattern("(?m)^cut-off +(0.9|1.0)");
+        assertThat(seen()).hasSize(300);
+        greedy(SharedSpark.MASTER, all, "--set=task.held-out=marked");
+        assertThat(seen()).hasSizeBetween(1, 40);
+        greedy(
+                SharedSpark.MASTER,
+                Files.write(folder.resolve("marked.jsonl"), marked).toString());
+        assertThat(seen()).hasSize(7);
+    }
+
+    @Test
+    void aRunIsScoredOnTheRowsThatItHeldOutOfTheSameData() throws IOException {
+        Path data = Files.write(folder.resolve("sums.jsonl"), rows(0, 40));
+        Path recipe = Files.writeString(folder.resolve("recipe.yaml"), """
+                models: {policy: '%s'}
+                task: {path: '%s', held-out: 6}
+                rewards: '%s/recorder.py'
+                evaluators: {}
+                engine: {precision: float32}
+                phases: [{type: grpo, steps: 1, batch-size: 2, sampler: {settings: {max-tokens: 2}}}]
+                """.formatted(VllmRuns.MODEL, data, folder));
+        model = folder.resolve("run").toString();
+        Waggle.Outcome trained = Waggle.spark(SharedSpark.MASTER, "train", recipe.toString(), "--run", model);
+        assertThat(trained.code()).as(trained.err()).isZero();
+        seen();
+
+        greedy(
+                SharedSpark.MASTER,
+                Files.copy(data, folder.resolve("copy.jsonl")).toString());
+        assertThat(seen()).hasSize(6);
+        greedy(
+                SharedSpark.MASTER,
+                Files.write(folder.resolve("other.jsonl"), rows(38, 70)).toString());
+        assertThat(seen()).hasSize(32);
+    }
+
+    @Test
     void aSearchIsGuidedOnlyByItsOwnReward() throws IOException {
         succeed(
                 SharedSpark.MASTER,
@@ -97,8 +144,8 @@ class TaskFlagsIT {
         return succeed(master, Stream.concat(flags, Stream.of(more)).toArray(String[]::new));
     }
 
-    private static Waggle.Outcome succeed(String master, String... options) {
-        Stream<String> command = Stream.concat(Stream.of("evaluate", VllmRuns.MODEL.toString()), Stream.of(options));
+    private Waggle.Outcome succeed(String master, String... options) {
+        Stream<String> command = Stream.concat(Stream.of("evaluate", model), Stream.of(options));
         Waggle.Outcome outcome = Waggle.spark(master, command.toArray(String[]::new));
         assertThat(outcome.code()).as(outcome.err()).isZero();
         return outcome;

@@ -2,6 +2,7 @@ package org.waggle.driver.cli.evaluation;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -28,7 +29,9 @@ import org.waggle.driver.cli.option.TaskFiles;
 import org.waggle.driver.run.evaluation.Evaluation;
 import org.waggle.driver.run.evaluation.Measurements;
 import org.waggle.driver.run.evaluation.ModelLoss;
+import org.waggle.driver.run.evaluation.UnseenRows;
 import org.waggle.driver.run.resolve.LazySpark;
+import org.waggle.driver.run.resolve.RunResolutionContext;
 import org.waggle.driver.run.resolve.ThinkingChoice;
 import org.waggle.driver.train.context.StopSignal;
 import org.waggle.driver.train.stage.heldout.Measurement;
@@ -245,11 +248,13 @@ public final class EvaluateCommand implements Runnable {
         String path = folders.isRun(source)
                 ? Storage.shown(folders.modelFolder(source, choice.choice()).folder())
                 : source;
-        Evaluation.Inputs inputs = new FlagRecipe(
-                        task, path, opened, task.environment().read(spark, source), spark.resolutionContext(lazy))
-                .inputs(overrides());
+        RunResolutionContext context = spark.resolutionContext(lazy);
+        Evaluation.Inputs inputs =
+                new FlagRecipe(task, path, opened, task.environment().read(spark, source), context).inputs(overrides());
         Model model = choice.readFor(inputs.recipe(), spark.storage(), source);
-        Evaluation.Subject subject = new Evaluation.Subject(model, 0, Optional.empty());
+        Optional<UnseenRows> rows =
+                context.hasDecided(".held-out") ? Optional.of(unseenRows(source, folders)) : Optional.empty();
+        Evaluation.Subject subject = new Evaluation.Subject(model, 0, Optional.empty(), rows);
         SortedMap<String, Measurement> measured = new TreeMap<>();
         Evaluation.run(
                         lazy.context(),
@@ -259,6 +264,13 @@ public final class EvaluateCommand implements Runnable {
                         StopSignal.never())
                 .forEach((name, value) -> measured.put(name.substring(FlagRecipe.EVALUATOR.length() + 1), value));
         print(measured);
+    }
+
+    private UnseenRows unseenRows(String source, RunFolders folders) {
+        return folders.modelFolder(source, choice.choice())
+                .run()
+                .map(own -> UnseenRows.of(folders.storage(), own))
+                .orElse(new UnseenRows(Map.of()));
     }
 
     /** Returns the run's dataset snapshot, if the recipe's task is the same as the run's. */

@@ -54,7 +54,7 @@ record FlagRecipe(
         YamlNode.Mapping root = flags.taskAndRewards();
         root.values().putAll(((YamlNode.Mapping) RecipeReader.parsed(SOURCE, otherKeys(settings, search))).values());
         Recipe read = new RecipeReader(PhasePlugin.components(), context).read(SOURCE, root, overrides);
-        Evaluator evaluator = flags.evaluator(new TreeMap<>(read.rewards()), settings, search);
+        Evaluator evaluator = flags.evaluator(read, settings, search);
         Map<String, Reward> rewards = new TreeMap<>(read.rewards());
         rewards.putAll(flags.guide(context));
         Recipe recipe = Records.with(read.withRewards(rewards), "evaluators", Map.of(EVALUATOR, evaluator));

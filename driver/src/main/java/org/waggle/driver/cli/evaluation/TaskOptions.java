@@ -6,12 +6,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Records;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.RewardRecipe;
 import org.waggle.common.recipe.TaskRecipe;
 import org.waggle.common.recipe.resolve.RecipeParts;
@@ -35,6 +37,8 @@ import org.waggle.driver.run.resolve.SamplerSpec;
 import org.waggle.driver.train.phase.PhasePlugin;
 import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.unread.GenerationSettings;
+import org.waggle.executor.prompt.task.DerivedTask;
+import org.waggle.executor.prompt.task.RowTask;
 import org.waggle.executor.rollout.inference.EpisodeRunner;
 import org.waggle.executor.rollout.inference.InferenceModel;
 import org.waggle.executor.score.evaluator.CombinedEvaluator;
@@ -48,6 +52,7 @@ import picocli.CommandLine.Option;
 final class TaskOptions {
     private static final String REWARDS = "rewards";
     private static final String USUAL_REWARD = "exact-match";
+    private static final int USUAL_PROBLEMS = 256;
     private static final String GUIDE = "sampler-reward";
 
     @Option(
@@ -92,10 +97,9 @@ final class TaskOptions {
     @Option(
             names = "--problems",
             paramLabel = "N",
-            defaultValue = "256",
-            description = "Evaluates the first N held-out problems, or training problems if none are held out"
-                    + " (default: up to ${DEFAULT-VALUE}).")
-    private int problems;
+            description = "Evaluates only the first N problems (default: all of a dataset; 256 of a generated task, or"
+                    + " with --fool).")
+    private @Nullable Integer problems;
 
     @Option(
             names = "--samples",
@@ -278,20 +282,23 @@ final class TaskOptions {
     }
 
     int problems() {
-        Check.that(problems >= 1, "--problems", problems, "must be >= 1");
-        return problems;
+        int count = problems == null ? USUAL_PROBLEMS : problems;
+        Check.that(count >= 1, "--problems", count, "must be >= 1");
+        return count;
     }
 
     /** Returns an evaluator of pass@k, maj@k and the mean reward on the same completions. */
-    Evaluator evaluator(SortedMap<String, Reward> channels, SamplingSettings settings, Optional<Sampler> search) {
-        String judge = channel(channels);
+    Evaluator evaluator(Recipe recipe, SamplingSettings settings, Optional<Sampler> search) {
+        String judge = channel(new TreeMap<>(recipe.rewards()));
+        boolean isAll = problems == null && DerivedTask.source(recipe.task()) instanceof RowTask;
+        int first = isAll ? Integer.MAX_VALUE : problems();
         List<Integer> counts =
                 k.isEmpty() ? List.of(1, samples).stream().distinct().toList() : k;
         return new CombinedEvaluator(
                 List.of(
-                        new PassAtK(problems(), samples, counts, judge, threshold, settings),
-                        new MajorityAtK(problems(), samples, counts, judge, threshold, answer, settings),
-                        new MeanScore(problems(), samples, judge, settings)),
+                        new PassAtK(first, samples, counts, judge, threshold, settings),
+                        new MajorityAtK(first, samples, counts, judge, threshold, answer, settings),
+                        new MeanScore(first, samples, judge, settings)),
                 search.orElse(null));
     }
 

@@ -95,8 +95,14 @@ public final class Evaluation {
      *
      * @param step seeds the sampling; a checkpoint's step reproduces the run's evaluation at that step
      * @param loss the validation loss to compute in addition to the evaluators
+     * @param rows chooses the rows in place of the task's {@code held-out}
      */
-    public record Subject(Model model, int step, Optional<ModelLoss> loss) {}
+    public record Subject(Model model, int step, Optional<ModelLoss> loss, Optional<UnseenRows> rows) {
+        /** Creates a subject that is evaluated on the task's held-out split. */
+        public Subject(Model model, int step, Optional<ModelLoss> loss) {
+            this(model, step, loss, Optional.empty());
+        }
+    }
 
     /**
      * Evaluates a model and returns the measurements, keyed by {@code EVALUATOR/METRIC}. Adds validation metrics if the
@@ -114,20 +120,7 @@ public final class Evaluation {
         try (TemporaryData temporary = new TemporaryData(spark);
                 Session session = Session.open(
                                 spark,
-                                Datasets.opened(
-                                        spark,
-                                        new TableSnapshots(
-                                                        spark,
-                                                        new Path(temporary.folder(), "tables"),
-                                                        run.map(RunFolder::tables),
-                                                        log)
-                                                .bind(recipe),
-                                        model.spec(),
-                                        inputs.data()
-                                                .filter(folder -> Datasets.areAt(storage, folder))
-                                                .map(new DriverFiles(spark)::readable)
-                                                .orElse(new Path(temporary.folder(), "task")),
-                                        log),
+                                withData(spark, recipe, inputs, subject, temporary.folder(), log),
                                 List.of(model.named("policy")),
                                 stop,
                                 StateStorages.inMemory(
@@ -138,6 +131,24 @@ public final class Evaluation {
                         .forEvaluation(run.orElseGet(() -> new RunFolder(temporary.folder())))) {
             return measure(session, subject, new Path(temporary.folder(), "phase"));
         }
+    }
+
+    /** Returns the recipe with its tables and its task reading from snapshots. */
+    private static Recipe withData(
+            JavaSparkContext spark, Recipe recipe, Inputs inputs, Subject subject, Path scratch, Log log) {
+        Recipe bound = new TableSnapshots(
+                        spark, new Path(scratch, "tables"), inputs.run().map(RunFolder::tables), log)
+                .bind(recipe);
+        ModelSpec model = subject.model().spec();
+        Path own = new Path(scratch, "task");
+        if (subject.rows().isPresent()) {
+            return subject.rows().get().opened(spark, bound, model, own, log);
+        }
+        Path folder = inputs.data()
+                .filter(data -> Datasets.areAt(HadoopSettings.storage(spark), data))
+                .map(new DriverFiles(spark)::readable)
+                .orElse(own);
+        return Datasets.opened(spark, bound, model, folder, log);
     }
 
     private static SortedMap<String, Measurement> measure(Session session, Subject subject, Path scratch) {

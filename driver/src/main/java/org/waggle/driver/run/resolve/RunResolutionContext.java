@@ -371,6 +371,11 @@ public final class RunResolutionContext implements ResolutionContext {
         decisions.put(key, "# auto          %s: %s (%s)\n".formatted(key, value, rule));
     }
 
+    /** Returns whether a key whose path has this ending was chosen automatically. */
+    public boolean hasDecided(String ending) {
+        return decisions.keySet().stream().anyMatch(key -> key.endsWith(ending));
+    }
+
     /** Returns the settings chosen automatically so far, one per line. */
     public String decisions() {
         return String.join("", decisions.values());
