@@ -189,7 +189,8 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
             question: A column of texts or conversations; by default that of training, else the one that `fit` would read.
             answer: The new column; by default "answer", or "prediction" if that is taken.
             temperature, top_p, top_k, min_p: Sampling settings; the default temperature of 0 is greedy decoding.
-            max_tokens, max_completion_length: Maximum completion length; by default that of training, else 256, or 1024 for
+            max_tokens, max_completion_length: Maximum completion length; by default that of training, else 256, 4096 if the model
+                reasons, or 1024 for
                 an episode.
             stop: Strings that end a completion; by default those of training, else the model's. [] is none.
             seed: Random seed; 1 by default.

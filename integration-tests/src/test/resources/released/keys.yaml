@@ -1097,6 +1097,7 @@ validation.examples: 512
 validation.final-examples: 0
 validation.inherit-limits: false
 validation.loss: always
+validation.max-cut-reasoning: 1
 verdict-form.grade.from: always
 verdict-form.grade.to: always
 warnings.allow: []

@@ -26,7 +26,7 @@ public record SamplingSettings(
 
         @Default("512")
         @Doc("Maximum completion length in tokens, including EOS, >= 1. For the policy, the default rises to the length"
-                + " that it was trained with, and is capped at half its context length.")
+                + " that it was trained with, or to 4096 if it reasons, and is capped at half its context length.")
         int maxTokens,
 
         @Default("[]")

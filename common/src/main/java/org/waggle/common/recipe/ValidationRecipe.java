@@ -33,7 +33,13 @@ public record ValidationRecipe(
         @Default("auto")
         @Doc(
                 "Whether to evaluate before the first update. With auto, a run does so if it trains and has other evaluations.")
-        Initial beforeTraining)
+        Initial beforeTraining,
+
+        @Default("0.5")
+        @Doc(
+                "Stops a rewarded phase before its first update, and an evaluation outside a run, if more than this share of the"
+                        + " completions is cut off inside their reasoning. If max-tokens is stated, the default is 1, which never stops.")
+        double maxCutReasoning)
         implements Serializable {
 
     /** When to compute a validation loss: only for datasets and tables, also for generated tasks, or never. */
@@ -65,6 +71,11 @@ public record ValidationRecipe(
                 "must be >= 1 with loss: always, because a generated task may never end");
         Check.that(finalExamples >= 0, "final-examples", finalExamples, "must be >= 0");
         Check.that(batchSize >= 1, "batch-size", batchSize, "must be >= 1");
+        Check.that(
+                maxCutReasoning >= 0 && maxCutReasoning <= 1,
+                "max-cut-reasoning",
+                maxCutReasoning,
+                "must be in [0, 1]");
     }
 
     /** Returns how many of the held-out examples each evaluation uses. */

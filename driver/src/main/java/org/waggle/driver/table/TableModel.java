@@ -49,6 +49,7 @@ import org.waggle.executor.model.storage.SnapshotPaths;
 import org.waggle.executor.model.storage.StoredWeights;
 import org.waggle.executor.prompt.ForcedText;
 import org.waggle.executor.prompt.task.RolloutTurns;
+import org.waggle.executor.rollout.ReasoningHabit;
 import org.waggle.executor.rollout.inference.EpisodeRunner;
 import org.waggle.executor.rollout.inference.InferenceModel;
 import org.waggle.executor.rollout.inference.ModelLoader;
@@ -150,6 +151,11 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
     /** Returns the default limit on the total tokens of an episode's turns and observations. */
     public int episodeTokens() {
         return EpisodeRunner.defaultMaxTokens(model.spec());
+    }
+
+    /** Returns the default limit on a completion, which is above the usual one if the model reasons. */
+    public int replyTokens(int usual) {
+        return ReasoningHabit.defaultTokens(model.spec(), usual);
     }
 
     /** Validates the columns of {@link #answered} under the active session, and returns the schema of its result. */

@@ -24,6 +24,16 @@ public final class ThinkingSwitch {
         return prompts.hasTemplate() ? of(prompts, prompts.withSettings(ChatJson.userChat("Hi"))) : Optional.empty();
     }
 
+    /** Returns whether a template has such a variable, and setting it to false would change the prompt. */
+    public static boolean isOn(Prompts prompts) {
+        ObjectNode question = prompts.withSettings(ChatJson.userChat("Hi"));
+        Optional<String> usual = prompt(prompts, question.deepCopy());
+        return usual.isPresent()
+                && NAMES.stream()
+                        .flatMap(name -> prompt(prompts, question.deepCopy().put(name, false)).stream())
+                        .anyMatch(off -> !off.equals(usual.get()));
+    }
+
     /** As {@link #of(Prompts)}, for the template input of a prompt. */
     static Optional<ThinkingSwitch> of(Prompts prompts, ObjectNode question) {
         return closedCue(prompts, question)

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import org.waggle.common.data.CutReasoning;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.GroupId;
 import org.waggle.common.data.LoggedMetrics;
@@ -25,8 +26,10 @@ public record EvaluationWorker(Guarded<Evaluator> evaluator, ChannelWorker chann
      *
      * @param metrics by name, finite
      * @param dropped number of completions that a reward failed on
+     * @param cut how many completions were cut off inside their reasoning
      */
-    public record Measured(GroupId group, SortedMap<String, Double> metrics, int dropped) implements Serializable {}
+    public record Measured(GroupId group, SortedMap<String, Double> metrics, int dropped, CutReasoning cut)
+            implements Serializable {}
 
     /** Scores and evaluates the groups, preserving their order. */
     public List<Measured> measure(List<Group> groups) {
@@ -46,7 +49,7 @@ public record EvaluationWorker(Guarded<Evaluator> evaluator, ChannelWorker chann
         SortedMap<String, Double> metrics =
                 indices.length == 0 ? new TreeMap<>() : measure(group, ChannelScores.zeroFilled(marked.at(indices)));
         LoggedMetrics.of(marked.group()).means().forEach((name, mean) -> metrics.putIfAbsent(name, mean));
-        return new Measured(group.id(), metrics, scores.failed());
+        return new Measured(group.id(), metrics, scores.failed(), CutReasoning.of(group));
     }
 
     private SortedMap<String, Double> measure(Group group, ScoredGroup judged) {

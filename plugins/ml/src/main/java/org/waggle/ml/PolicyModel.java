@@ -342,12 +342,13 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
         if (hasSampler() && getOrDefault(replyCol).isEmpty()) {
             SamplerSpec spec = new SamplerSpec("sampler", getOrDefault(sampler()), "reward", getOrDefault(reward()));
             boolean hasLabels = spec.hasLabels(HadoopSettings.storage(table.sparkSession()));
-            SamplingSettings settings =
-                    hasLabels ? sampling(Optional.empty(), usual, List.of()) : sampling(trained, usual, stop);
+            SamplingSettings settings = hasLabels
+                    ? sampling(Optional.empty(), usual, List.of())
+                    : sampling(trained, model.replyTokens(usual), stop);
             return model.searched(table.toDF(), input, output, settings, draws, spec);
         }
         return getOrDefault(replyCol).isEmpty()
-                ? model.answered(table.toDF(), input, output, sampling(trained, usual, stop), draws)
+                ? model.answered(table.toDF(), input, output, sampling(trained, model.replyTokens(usual), stop), draws)
                 : model.scored(table.toDF(), input, getOrDefault(replyCol), output);
     }
 

@@ -116,7 +116,7 @@ public abstract sealed class SamplingParams extends Model<PolicyModel> permits P
     /**
      * Maximum completion length in tokens. The default is that of training, for a model that was trained on its own
      * samples. Otherwise it is 256, or half the context length if the context has at most 256 tokens, and for episodes
-     * 1,024, capped at half the context length.
+     * 1,024, capped at half the context length. A model that reasons gets 4,096, up to a quarter of its context.
      */
     public IntParam maxTokens() {
         return maxTokens;

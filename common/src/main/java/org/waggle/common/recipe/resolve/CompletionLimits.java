@@ -137,6 +137,15 @@ public record CompletionLimits(int maxTokens, List<String> stop, boolean ofEpiso
                 place);
     }
 
+    /** Returns whether the user has stated a {@code max-tokens} in a node or below it. */
+    static boolean statesLength(YamlNode node) {
+        return node instanceof YamlNode.Mapping keys
+                && keys.values().entrySet().stream()
+                        .anyMatch(entry -> entry.getKey().equals(MAX_TOKENS)
+                                ? entry.getValue().origin().isStated()
+                                : statesLength(entry.getValue()));
+    }
+
     /** Returns whether a node holds sampling settings. */
     static boolean hasLimits(YamlNode node) {
         return YamlPath.at(node, MAX_TOKENS).isPresent()

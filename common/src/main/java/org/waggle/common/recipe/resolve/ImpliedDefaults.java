@@ -1,6 +1,7 @@
 package org.waggle.common.recipe.resolve;
 
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.waggle.common.message.Term;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.yaml.RecordReader;
@@ -27,6 +28,13 @@ record ImpliedDefaults(AutoValues recipe, SettingOverrides settings) {
                     && YamlPath.text(phase, "early-stopping.metric").isEmpty()) {
                 needsMetric = YamlPath.at(phase, PATIENCE);
             }
+        }
+        Stream<YamlNode> samplers =
+                YamlPath.items(root, "phases").stream().flatMap(phase -> YamlPath.child(phase, "sampler").stream());
+        if (Stream.concat(samplers, YamlPath.child(root, "evaluators").stream())
+                        .anyMatch(CompletionLimits::statesLength)
+                || isStated(root, "episodes.max-turn-tokens")) {
+            replaceDefault(root, "validation.max-cut-reasoning", "1");
         }
         if (needsMetric.isPresent() && YamlPath.text(root, "checkpoints.best").isEmpty()) {
             // If the run has no such loss, the message has to lead to the key that asks for one.

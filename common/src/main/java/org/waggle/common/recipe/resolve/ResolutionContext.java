@@ -10,6 +10,7 @@ import java.util.function.Supplier;
 import org.waggle.common.data.Choice;
 import org.waggle.common.data.Precision;
 import org.waggle.common.recipe.EngineRecipe;
+import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Recipe;
 
 /** Provides information about the cluster, models and data, for resolving a recipe's {@code auto} keys. */
@@ -65,6 +66,15 @@ public interface ResolutionContext {
 
     /** Returns the metadata of the model in a folder. */
     Checkpoint checkpoint(String folder);
+
+    /**
+     * Returns the least default of {@code max-tokens} for a model that reasons; 0 for any other.
+     *
+     * @param template the chat template that replaces the model's; empty for none
+     */
+    default int reasoningTokens(String folder, String template, PromptRecipe prompts) {
+        return 0;
+    }
 
     /** Returns the format of a model that is to be evaluated in place of the one that the recipe trains, if any. */
     Optional<TrainedFormat> evaluated();

@@ -41,6 +41,7 @@ old-values:
   sampler.self-evaluation-examples.min-tie-reward: -1e300
   tracker.tensorboard.samples: true
   validation.before-training: never
+  validation.max-cut-reasoning: 1
 
 # Edits, which apply in this order before the absent keys are filled in.
 #   in      the component or section

@@ -8,6 +8,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.checkpoint.CheckpointStore;
 import org.waggle.common.checkpoint.RunFolder;
@@ -70,6 +72,8 @@ import picocli.CommandLine.Spec;
             "  waggle evaluate --fool --reward math --task tasks/sums.yaml"
         })
 public final class EvaluateCommand implements Runnable {
+    private static final Pattern LENGTH = Pattern.compile("^evaluators.*max-tokens");
+
     @Mixin
     private RecipeOptions recipes = new RecipeOptions();
 
@@ -292,7 +296,13 @@ public final class EvaluateCommand implements Runnable {
     }
 
     private List<String> overrides() {
-        return slots.after(precision.after(recipes.overrides()));
+        List<String> given = slots.after(precision.after(recipes.overrides()));
+        // A run's recipe is not resolved again, so it would not notice that a length is now stated.
+        boolean statesLength = task.statesLength() || given.stream().anyMatch(LENGTH.asPredicate());
+        return statesLength
+                ? Stream.concat(Stream.of("validation.max-cut-reasoning=1"), given.stream())
+                        .toList()
+                : given;
     }
 
     private Recipe recipe(String source, RunFolders folders, LazySpark lazy) {

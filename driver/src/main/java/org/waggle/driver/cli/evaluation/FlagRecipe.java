@@ -74,6 +74,7 @@ record FlagRecipe(
                 %s
                 engine: {precision: %s, slots: %d, gpus-per-lane: 1, component-timeout-seconds: %d}
                 evaluators: {}
+                validation: {max-cut-reasoning: 0.5}
                 phases: [{type: sample, composer: none, sampler: {settings: {max-tokens: %d}}}]
                 """.formatted(
                         Json.tree(path),

@@ -199,6 +199,10 @@ final class TaskOptions {
         return Optional.of((Sampler) Records.with((Record) read, "channel", GUIDE));
     }
 
+    boolean statesLength() {
+        return isGiven() && sampling.statesLength();
+    }
+
     boolean json() {
         return json;
     }

@@ -183,7 +183,7 @@ public final class GenerateCommand implements Callable<Integer> {
         SlotPlanner plain = slots.planner(plan, Workload.TEXTS);
         try (InferenceGenerator open = open(isChat ? saved.chat(system, Map.of()) : saved.plain())) {
             SamplingSettings settings = sampling.settings(
-                    saved.spec(),
+                    open.policy().spec(),
                     saved.limitsOfTurns().filter(any -> !search.hasLabels()),
                     open.remainingContext(problems),
                     search.areGiven() ? 1 : 0);

@@ -11,6 +11,7 @@ import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.recipe.resolve.CompletionLimits;
 import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.unread.GenerationSettings;
+import org.waggle.executor.rollout.ReasoningHabit;
 import org.waggle.executor.rollout.inference.EpisodeRunner;
 import org.waggle.executor.rollout.inference.InferenceModel;
 import picocli.CommandLine.Option;
@@ -47,9 +48,10 @@ public final class GenerationOptions {
     @Option(
             names = "--max-tokens",
             paramLabel = "N",
-            description = "Maximum completion length in tokens (default: the model's, else 256, limited by the context"
-                    + " length). In an episode, of all turns and observations (default: 1024, at most half the"
-                    + " context). For a diffusion model, the denoising steps.")
+            description =
+                    "Maximum completion length in tokens (default: the model's, else 256, or 4096 if it reasons, limited by the context"
+                            + " length). In an episode, of all turns and observations (default: 1024, at most half the"
+                            + " context). For a diffusion model, the denoising steps.")
     private @Nullable Integer maxTokens;
 
     @Option(
@@ -69,7 +71,10 @@ public final class GenerationOptions {
     public SamplingSettings settings(ModelSpec model, Optional<CompletionLimits> trained, int room, double usual) {
         GenerationSettings generation = GenerationSettings.of(model.files());
         int length = trained.map(CompletionLimits::maxTokens)
-                .orElse(generation.values().path("max_new_tokens").asInt(CompletionLimits.USUAL_TOKENS));
+                .orElseGet(() -> generation
+                        .values()
+                        .path("max_new_tokens")
+                        .asInt(ReasoningHabit.defaultTokens(model, CompletionLimits.USUAL_TOKENS)));
         return withLimits(generation, Math.max(1, Math.min(room, length)), trained, usual);
     }
 
@@ -89,6 +94,11 @@ public final class GenerationOptions {
      */
     public SamplingSettings ofSteps(int usual) {
         return withLimits(GenerationSettings.of(Map.of()), usual, Optional.empty(), 1);
+    }
+
+    /** Returns whether the user has stated the length. */
+    public boolean statesLength() {
+        return maxTokens != null;
     }
 
     /** Returns whether any sampling option is set. */

@@ -160,7 +160,10 @@ public final class Evaluation {
         try {
             InferencePlan plan = plan(context, subject.model().spec(), session.storage());
             EvaluationStage stage = new EvaluationStage(
-                    context, initial, plan.slotsUpTo(context.engine().slots()));
+                    context,
+                    initial,
+                    plan.slotsUpTo(context.engine().slots()),
+                    context.recipe().validation().maxCutReasoning());
             SortedMap<String, Measurement> measured = ScoringRoom.inJobs(
                             context.spark(), plan.scoringBytes(), () -> stage.run(subject.step(), policies))
                     .get(0);

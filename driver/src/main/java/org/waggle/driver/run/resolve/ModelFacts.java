@@ -1,8 +1,10 @@
 package org.waggle.driver.run.resolve;
 
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.AdapterRecipe;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.resolve.ResolutionContext.Checkpoint;
@@ -16,6 +18,7 @@ import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.prompt.PromptInspection;
 import org.waggle.executor.prompt.image.ImageProcessor;
+import org.waggle.executor.rollout.ReasoningHabit;
 import org.waggle.executor.rollout.inference.ModelLoader;
 
 /** What resolving a recipe finds out about its models. Each is read once, for all keys. */
@@ -55,6 +58,21 @@ public final class ModelFacts {
                     () -> new PromptInspection(TokenizerCache.prompts(model.files(), new PromptRecipe.Plain()))
                             .endOfTurnWithoutStop());
         });
+    }
+
+    /** Implements {@link RunResolutionContext#reasoningTokens}. */
+    int reasoningTokens(String name, String template, PromptRecipe prompts) {
+        ModelSpec model = ModelSource.resolve(storage, name).folder().spec();
+        Map<String, String> files = new TreeMap<>(model.files());
+        if (!template.isEmpty()) {
+            files.put(ChatTemplate.FILE, template);
+        }
+        try {
+            return ReasoningHabit.defaultTokens(model, files, prompts, 0);
+        } catch (RunException e) {
+            // Validation reports a damaged template or tokenizer, with the key that names it.
+            return 0;
+        }
     }
 
     /** Reads the models again, and returns whether any has another size than before. */

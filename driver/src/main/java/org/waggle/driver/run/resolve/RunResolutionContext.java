@@ -26,6 +26,7 @@ import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.PlacementRecipe;
+import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.resolve.BegunRun;
 import org.waggle.common.recipe.resolve.CompletionLimits;
@@ -229,6 +230,11 @@ public final class RunResolutionContext implements ResolutionContext {
     @Override
     public Checkpoint checkpoint(String folder) {
         return checkpoints.of(folder, this::warn);
+    }
+
+    @Override
+    public int reasoningTokens(String folder, String template, PromptRecipe prompts) {
+        return checkpoints.reasoningTokens(folder, template, prompts);
     }
 
     /** Returns the facts about models that defaults have been chosen by. */

@@ -6,6 +6,7 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.checkpoint.CheckpointStore;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.checkpoint.SeriesFolder;
+import org.waggle.common.data.Records;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Recipe;
@@ -94,7 +95,9 @@ record PromotionGate(JavaSparkContext spark, Recipe series, Recipe recipe, Serie
     }
 
     private double score(Recipe own, Model model, RunFolder run, int step) {
-        Evaluation.Inputs inputs = Evaluation.Inputs.of(own, storage(), Optional.of(run.data()), Optional.of(run));
+        // The baseline is measured as the run has measured its own model, however much is cut off.
+        Recipe lenient = Records.with(own, "validation", Records.with(own.validation(), "maxCutReasoning", 1.0));
+        Evaluation.Inputs inputs = Evaluation.Inputs.of(lenient, storage(), Optional.of(run.data()), Optional.of(run));
         Evaluation.Subject subject = new Evaluation.Subject(model, step, Optional.empty());
         Measurement found = Evaluation.run(spark, inputs, subject, Evaluation.progress(), StopSignal.never())
                 .get(RecipeTexts.settings(recipe).metric());

@@ -12,8 +12,11 @@ import java.util.stream.IntStream;
 import org.apache.spark.api.java.JavaRDD;
 import org.waggle.common.arrow.ScoredGroupCodec;
 import org.waggle.common.data.Attachment;
+import org.waggle.common.data.CutReasoning;
 import org.waggle.common.data.GroupId;
 import org.waggle.common.data.ScoredGroup;
+import org.waggle.common.message.Term;
+import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.train.context.RunContext;
 import org.waggle.driver.train.plan.Step;
@@ -26,11 +29,14 @@ public final class Review {
     private record Sample(GroupId group, int sample, double reward) implements Serializable {}
 
     /** The examples that a group has, if any. */
-    private record Found(GroupId group, Map<Sample, ScoredExample> examples) implements Serializable {}
+    private record Found(GroupId group, Map<Sample, ScoredExample> examples, CutReasoning cut)
+            implements Serializable {}
 
     /**
      * Returns lines with the best and the worst completion. Returns nothing, and starts no job, in later steps, for
      * recorded completions, for phases without rewards and for models that write no text.
+     *
+     * @throws org.waggle.common.failure.RunException if too many were cut off inside their reasoning
      */
     public static List<String> of(RunContext context, Step step, Scored scored) {
         boolean isText = context.specs().get(0).modality().mediaType().equals(Attachment.TEXT);
@@ -40,12 +46,24 @@ public final class Review {
         List<Sample> shown = extremes(scored);
         context.describe(step.stage("score"));
         Map<Sample, ScoredExample> examples = new HashMap<>();
-        collect(scored, shown).forEach(group -> examples.putAll(group.examples()));
+        List<Found> found = collect(scored, shown);
+        found.forEach(group -> examples.putAll(group.examples()));
+        requireRoom(
+                context, step.phase(), found.stream().map(Found::cut).reduce(CutReasoning.NONE, CutReasoning::plus));
         return lines(
                 step,
                 shown.stream()
                         .map(sample -> Objects.requireNonNull(examples.get(sample)))
                         .toList());
+    }
+
+    private static void requireRoom(RunContext context, PhaseRecipe phase, CutReasoning cut) {
+        phase.sampling()
+                .ifPresent(settings -> cut.requireAtMost(
+                        context.recipe().validation().maxCutReasoning(),
+                        "begin phase " + phase.name(),
+                        Term.KEY.of("max-tokens"),
+                        settings.maxTokens()));
     }
 
     /** Returns the first completion with the highest reward and the last with the lowest, or as many as there are. */
@@ -73,7 +91,7 @@ public final class Review {
                 .filter(sample -> sample.group().equals(id))
                 .forEach(sample -> examples.put(
                         sample, ScoredExample.of(scored, scored.group().place(sample.sample()))));
-        return new Found(id, examples);
+        return new Found(id, examples, CutReasoning.of(scored.group()));
     }
 
     private static List<String> lines(Step step, List<ScoredExample> examples) {

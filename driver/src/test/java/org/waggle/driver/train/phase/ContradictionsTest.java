@@ -146,7 +146,8 @@ class ContradictionsTest {
                                 0,
                                 8,
                                 ValidationRecipe.Average.EXAMPLES,
-                                ValidationRecipe.Initial.NEVER),
+                                ValidationRecipe.Initial.NEVER,
+                                1),
                         engine(),
                         new CheckpointRecipe(
                                 Interval.of(1), 1, "", Criterion.Better.AUTO, CheckpointRecipe.Result.LAST, 0),

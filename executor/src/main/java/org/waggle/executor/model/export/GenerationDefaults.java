@@ -13,6 +13,7 @@ import org.waggle.common.storage.Json;
 import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.model.unread.GenerationSettings;
+import org.waggle.executor.rollout.ReasoningHabit;
 import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /**
@@ -43,7 +44,10 @@ final class GenerationDefaults {
         JsonNode config = GenerationSettings.of(model.files()).asFile();
         if (limits.isEmpty() && isTrained && !model.isClassifier() && !config.has(LENGTH)) {
             values.put(
-                    LENGTH, Math.min(CompletionLimits.USUAL_TOKENS, model.text().maxPositions() / 2));
+                    LENGTH,
+                    ReasoningHabit.defaultTokens(
+                            model,
+                            Math.min(CompletionLimits.USUAL_TOKENS, model.text().maxPositions() / 2)));
         }
         JsonNode declared = config.path(ENDS);
         List<Integer> own = (declared.isInt() ? Stream.of(declared) : Json.elements(declared))

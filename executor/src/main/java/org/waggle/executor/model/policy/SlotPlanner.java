@@ -37,7 +37,13 @@ public record SlotPlanner(int min, int max, Precision precision, GpuShare share,
     /** The most slots that the planner chooses. */
     public static final int MAX_SLOTS = 256;
 
-    /** What is generated. On CPUs this alone decides the slots, so that results do not depend on the machine. */
+    /** The tokens of all slots on a CPU. Long completions get fewer slots, or their KV cache would fill the host. */
+    private static final int CPU_TOKENS = 16 * 5120;
+
+    /**
+     * What is generated. On CPUs only this and the lengths decide the slots, so that results do not depend on the
+     * machine.
+     */
     public enum Workload {
         /** Completions or episodes. */
         TEXTS(32),
@@ -95,7 +101,7 @@ public record SlotPlanner(int min, int max, Precision precision, GpuShare share,
             return new SlotPlanner(setting, setting, precision, share);
         }
         return share.equals(GpuShare.NONE)
-                ? fixed(workload.cpuSlots())
+                ? new SlotPlanner(STEP, workload.cpuSlots(), Precision.FLOAT32, GpuShare.NONE)
                 : new SlotPlanner(STEP, MAX_SLOTS, precision, share);
     }
 
@@ -124,7 +130,7 @@ public record SlotPlanner(int min, int max, Precision precision, GpuShare share,
         // Each slot takes memory, used or not.
         int useful = Math.max(1, Math.min(max, demand.sequences()));
         if (share.equals(GpuShare.NONE)) {
-            return new Plan(useful, cacheMib, 0);
+            return new Plan(Math.min(useful, Math.max(min, CPU_TOKENS / Math.max(1, demand.tokens()))), cacheMib, 0);
         }
         GpuMemory memory = shape.gpuMemory(precision);
         IntFunction<KvCache> unlimited = count -> memory.cache(count, demand.tokens(), 0);

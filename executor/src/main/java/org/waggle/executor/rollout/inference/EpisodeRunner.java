@@ -19,6 +19,7 @@ import org.waggle.executor.model.policy.SlotPlanner;
 import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.rollout.CollectedRollout;
 import org.waggle.executor.rollout.GroupSampler;
+import org.waggle.executor.rollout.ReasoningHabit;
 import org.waggle.executor.rollout.episode.Episodes;
 
 /**
@@ -42,7 +43,8 @@ public record EpisodeRunner(Guarded<Environment> environment, EpisodeRecipe limi
 
     /** Returns the default token limit of an episode, counting all its turns and observations. */
     public static int defaultMaxTokens(ModelSpec model) {
-        return Math.min(MAX_TOKENS, model.text().maxPositions() / 2);
+        return ReasoningHabit.defaultTokens(
+                model, Math.min(MAX_TOKENS, model.text().maxPositions() / 2));
     }
 
     /**

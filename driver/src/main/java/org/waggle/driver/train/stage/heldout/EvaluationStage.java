@@ -11,8 +11,10 @@ import java.util.stream.Collectors;
 import org.apache.spark.api.java.JavaRDD;
 import org.waggle.common.arrow.ArrowBatch;
 import org.waggle.common.arrow.GroupCodec;
+import org.waggle.common.data.CutReasoning;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
+import org.waggle.common.message.Term;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Evaluator;
 import org.waggle.common.spi.Reward;
@@ -38,6 +40,7 @@ import org.waggle.executor.score.EvaluationWorker;
 import org.waggle.executor.score.EvaluationWorker.Measured;
 import org.waggle.executor.score.ScoreWorker;
 import org.waggle.executor.score.environment.PythonEnvironment;
+import org.waggle.executor.score.evaluator.CombinedEvaluator;
 import org.waggle.executor.score.evaluator.EvaluatorTask;
 
 /**
@@ -50,6 +53,7 @@ public final class EvaluationStage {
 
     private final RunContext context;
     private final SlotPlanner slots;
+    private final double maxCutReasoning;
     private final HeldOutSampling sampling;
     private final RolloutStage.Notes initialScores;
 
@@ -59,11 +63,17 @@ public final class EvaluationStage {
      * @param initial reads the models that training began with, [nodes]; called only if an evaluator uses them
      */
     public EvaluationStage(RunContext context, Supplier<List<Model>> initial) {
-        this(context, initial, SlotPlanner.fixed(context.engine()));
+        this(context, initial, SlotPlanner.fixed(context.engine()), 1);
     }
 
-    /** Creates the stage for GPUs that the recipe's slots may not have been chosen for. */
-    public EvaluationStage(RunContext context, Supplier<List<Model>> initial, SlotPlanner slots) {
+    /**
+     * Creates the stage for GPUs that the recipe's slots may not have been chosen for.
+     *
+     * @param maxCutReasoning the share of an evaluator's completions that may be cut off inside their reasoning
+     */
+    public EvaluationStage(
+            RunContext context, Supplier<List<Model>> initial, SlotPlanner slots, double maxCutReasoning) {
+        this.maxCutReasoning = maxCutReasoning;
         this.context = context;
         this.slots = slots;
         this.sampling = new HeldOutSampling(context);
@@ -97,6 +107,7 @@ public final class EvaluationStage {
             List<SortedMap<String, Measurement>> nodes =
                     SetMeasurements.of(context.recipe().task(), task -> {
                         List<Measured> problems = measure(step, name, evaluator, task, policies);
+                        requireRoom(name, evaluator, problems);
                         return context.each(node -> measurements(
                                 evaluator,
                                 problems.stream()
@@ -109,6 +120,17 @@ public final class EvaluationStage {
             }
         });
         return all;
+    }
+
+    private void requireRoom(String name, Evaluator evaluator, List<Measured> problems) {
+        String limit = evaluator instanceof CombinedEvaluator
+                ? "--max-tokens"
+                : Term.KEY.of("max-tokens") + " of the evaluator " + name;
+        problems.stream()
+                .map(Measured::cut)
+                .reduce(CutReasoning.NONE, CutReasoning::plus)
+                .requireAtMost(
+                        maxCutReasoning, "evaluate", limit, evaluator.sampling().maxTokens());
     }
 
     private List<Measured> measure(int step, String name, Evaluator evaluator, Task task, Policies policies) {
