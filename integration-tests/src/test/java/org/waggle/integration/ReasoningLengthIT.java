@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.apache.spark.SparkConf;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,12 +47,13 @@ class ReasoningLengthIT {
                 rewards: numeric
                 evaluators: {held-out: {type: greedy}}
                 engine: {precision: float32}
-                phases: [{type: grpo, steps: 1, batch-size: 2}]
+                phases: [{type: grpo, steps: 1, problems: 1}]
                 """.formatted(model, data);
     }
 
     private Recipe resolved(Path model, String... overrides) {
-        RunResolutionContext context = new RunResolutionContext(Storages.open(), new SparkConf());
+        RunResolutionContext context = new RunResolutionContext(
+                Storages.open(), SharedSpark.session().sparkContext().getConf());
         return new TrainingRecipes(context, warning -> {}).read("recipe", recipe(model), List.of(overrides));
     }
 

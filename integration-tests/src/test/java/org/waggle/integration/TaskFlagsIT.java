@@ -103,7 +103,7 @@ class TaskFlagsIT {
                 rewards: '%s/recorder.py'
                 evaluators: {}
                 engine: {precision: float32}
-                phases: [{type: grpo, steps: 1, batch-size: 2, sampler: {settings: {max-tokens: 2}}}]
+                phases: [{type: grpo, steps: 1, problems: 2, sampler: {settings: {max-tokens: 2}}}]
                 """.formatted(VllmRuns.MODEL, data, folder));
         model = folder.resolve("run").toString();
         Waggle.Outcome trained = Waggle.spark(SharedSpark.MASTER, "train", recipe.toString(), "--run", model);

@@ -1,7 +1,8 @@
 package org.waggle.driver.table;
 
 import java.util.Optional;
-import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
 import org.apache.spark.sql.types.Metadata;
 import org.apache.spark.sql.types.MetadataBuilder;
 import org.apache.spark.sql.types.StructField;
@@ -30,16 +31,16 @@ final class Ending {
         return completion.endsInReasoning() ? "ended" + IN_REASONING : null;
     }
 
-    /** Returns a column for a model's completions, whose metadata has the tags that its chat template opens. */
-    static StructField column(String name, ModelSpec model) {
+    /** Returns the table with the tags that the model's chat template opens in the metadata of its completions. */
+    static Dataset<Row> withOpened(Dataset<Row> table, String output, ModelSpec model) {
         String opened = ReasoningHabit.of(model).opened();
-        Metadata metadata = opened.isEmpty()
-                ? Metadata.empty()
-                : new MetadataBuilder().putString(OPENED, opened).build();
-        return new StructField(name, DataTypes.StringType, true, metadata);
+        Metadata metadata = new MetadataBuilder().putString(OPENED, opened).build();
+        return opened.isEmpty()
+                ? table
+                : table.withColumn(output, TableColumns.column(output).as(output, metadata));
     }
 
-    /** Returns the tags that precede the completions in a {@link #column}; empty if there are none. */
+    /** Returns the tags that precede the completions in a column of {@link #withOpened}; empty if there are none. */
     static String opened(StructField column) {
         return column.metadata().contains(OPENED) ? column.metadata().getString(OPENED) : "";
     }

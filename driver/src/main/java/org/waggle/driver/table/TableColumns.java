@@ -26,7 +26,6 @@ import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.ColumnPath;
 import org.waggle.driver.dataset.schema.ColumnTemplate;
 import org.waggle.driver.dataset.source.Source;
-import org.waggle.executor.model.policy.ModelSpec;
 
 /** Resolves the columns of a table as its session does: case-insensitively, unless that is turned off. */
 record TableColumns(StructType schema, SQLConf conf) {
@@ -198,11 +197,6 @@ record TableColumns(StructType schema, SQLConf conf) {
         return with(name, type).with(name + TableModel.REASON, DataTypes.StringType);
     }
 
-    /** As {@link #withOutput}, for the completions of a model. */
-    TableColumns withCompletions(String name, ModelSpec model) {
-        return with(Ending.column(name, model)).with(name + TableModel.REASON, DataTypes.StringType);
-    }
-
     /** Returns the schema, plus a column of sample indices if {@code draws} numbers the samples. */
     StructType withSamples(String output, RowSampling draws) {
         return draws.isNumbered()
@@ -211,14 +205,10 @@ record TableColumns(StructType schema, SQLConf conf) {
     }
 
     TableColumns with(String name, DataType type) {
-        return with(DataTypes.createStructField(name, type, true));
-    }
-
-    private TableColumns with(StructField field) {
-        if (!isFree(field.name())) {
-            throw RunException.input("Invalid column: %s (the table has one already; name another)", field.name());
+        if (!isFree(name)) {
+            throw RunException.input("Invalid column: %s (the table has one already; name another)", name);
         }
-        return new TableColumns(schema.add(field), conf);
+        return new TableColumns(schema.add(name, type, true), conf);
     }
 
     private Optional<StructField> field(String name) {

@@ -203,9 +203,16 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
         requireVariety(settings, draws);
         InferenceHints.printIgnored(model.spec(), settings);
         Requests requests = requests(table, inputs, draws, RequiredColumns.NONE, isRandom(settings));
-        TableColumns result = columns.withCompletions(output, model.spec());
-        return sampled(
-                table, inputs, requests, result.withSamples(output, draws), new RowCompletions(requests, settings));
+        TableColumns result = columns.withOutput(output, DataTypes.StringType);
+        return Ending.withOpened(
+                sampled(
+                        table,
+                        inputs,
+                        requests,
+                        result.withSamples(output, draws),
+                        new RowCompletions(requests, settings)),
+                output,
+                model.spec());
     }
 
     /**
@@ -232,11 +239,16 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
         RequiredColumns required =
                 RequiredColumns.NONE.with(runner.environment().component());
         Requests requests = requests(table, inputs, draws, required, isRandom(settings));
-        StructType result = columns.withCompletions(output, model.spec())
+        StructType result = columns.withOutput(output, DataTypes.StringType)
                 .with(output + EPISODE, DataTypes.StringType)
                 .withSamples(output, draws);
-        return sampled(table, inputs, requests, result, new RowEpisodes(requests, settings, runner))
-                .withColumn(output + EPISODE, functions.from_json(TableColumns.column(output + EPISODE), transcript()));
+        return Ending.withOpened(
+                sampled(table, inputs, requests, result, new RowEpisodes(requests, settings, runner))
+                        .withColumn(
+                                output + EPISODE,
+                                functions.from_json(TableColumns.column(output + EPISODE), transcript())),
+                output,
+                model.spec());
     }
 
     /**
@@ -268,8 +280,11 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
         TableInputs inputs = runner.channels().isEmpty() ? all.ofPrompts() : all;
         Requests requests =
                 requests(table, inputs, draws, required, !sampler.ignoresSeed() && isRandom(sampler.settings()));
-        StructType result = columns.withCompletions(output, model.spec()).withSamples(output, draws);
-        return sampled(table, inputs, requests, result, new RowSearch(requests, prepared.withCode()));
+        StructType result = columns.withOutput(output, DataTypes.StringType).withSamples(output, draws);
+        return Ending.withOpened(
+                sampled(table, inputs, requests, result, new RowSearch(requests, prepared.withCode())),
+                output,
+                model.spec());
     }
 
     private void requireFits(SamplingSettings settings) {
