@@ -204,15 +204,9 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
         InferenceHints.printIgnored(model.spec(), settings);
         Requests requests = requests(table, inputs, draws, RequiredColumns.NONE, isRandom(settings));
         TableColumns result = columns.withOutput(output, DataTypes.StringType);
-        return Ending.withOpened(
-                sampled(
-                        table,
-                        inputs,
-                        requests,
-                        result.withSamples(output, draws),
-                        new RowCompletions(requests, settings)),
-                output,
-                model.spec());
+        Dataset<Row> rows = sampled(
+                table, inputs, requests, result.withSamples(output, draws), new RowCompletions(requests, settings));
+        return Ending.withOpened(rows, output, model.spec());
     }
 
     /**
@@ -242,13 +236,9 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
         StructType result = columns.withOutput(output, DataTypes.StringType)
                 .with(output + EPISODE, DataTypes.StringType)
                 .withSamples(output, draws);
-        return Ending.withOpened(
-                sampled(table, inputs, requests, result, new RowEpisodes(requests, settings, runner))
-                        .withColumn(
-                                output + EPISODE,
-                                functions.from_json(TableColumns.column(output + EPISODE), transcript())),
-                output,
-                model.spec());
+        Dataset<Row> rows = sampled(table, inputs, requests, result, new RowEpisodes(requests, settings, runner))
+                .withColumn(output + EPISODE, functions.from_json(TableColumns.column(output + EPISODE), transcript()));
+        return Ending.withOpened(rows, output, model.spec());
     }
 
     /**
@@ -281,10 +271,8 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
         Requests requests =
                 requests(table, inputs, draws, required, !sampler.ignoresSeed() && isRandom(sampler.settings()));
         StructType result = columns.withOutput(output, DataTypes.StringType).withSamples(output, draws);
-        return Ending.withOpened(
-                sampled(table, inputs, requests, result, new RowSearch(requests, prepared.withCode())),
-                output,
-                model.spec());
+        Dataset<Row> rows = sampled(table, inputs, requests, result, new RowSearch(requests, prepared.withCode()));
+        return Ending.withOpened(rows, output, model.spec());
     }
 
     private void requireFits(SamplingSettings settings) {
