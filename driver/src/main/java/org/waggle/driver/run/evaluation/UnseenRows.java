@@ -90,7 +90,7 @@ public record UnseenRows(Map<Path, HeldOut> trained) {
                 .map(Map.Entry::getValue)
                 .findFirst();
         ofRun.ifPresent(any -> HadoopSettings.storage(spark).delete(folder));
-        return ofRun.map(split -> (RowTask) Records.with((Record) task, "heldOut", split));
+        return ofRun.map(split -> (RowTask) Records.with((Record) task, "held-out", split));
     }
 
     /** A test set may share a few prompts with the training data, and the same data may have grown since. */

@@ -96,7 +96,7 @@ record PromotionGate(JavaSparkContext spark, Recipe series, Recipe recipe, Serie
 
     private double score(Recipe own, Model model, RunFolder run, int step) {
         // The baseline is measured as the run has measured its own model, however much is cut off.
-        Recipe lenient = Records.with(own, "validation", Records.with(own.validation(), "maxCutReasoning", 1.0));
+        Recipe lenient = Records.with(own, "validation", Records.with(own.validation(), "max-cut-reasoning", 1.0));
         Evaluation.Inputs inputs = Evaluation.Inputs.of(lenient, storage(), Optional.of(run.data()), Optional.of(run));
         Evaluation.Subject subject = new Evaluation.Subject(model, step, Optional.empty());
         Measurement found = Evaluation.run(spark, inputs, subject, Evaluation.progress(), StopSignal.never())
