@@ -48,10 +48,9 @@ record CompletionLengths(AutoValues recipe, Optional<YamlNode> requested) {
                         .map(node -> (PromptRecipe) recipe.records().read(PromptRecipe.class, node, key))
                         .filter(PromptRecipe.Chat.class::isInstance)
                         .map(prompts -> recipe.context()
-                                .reasoningTokens(
-                                        path,
-                                        recipe.at(model + ".chat-template").orElse(""),
-                                        prompts)))
+                                .checkpoint(path)
+                                .reasoningTokens()
+                                .applyAsInt(recipe.at(model + ".chat-template").orElse(""), prompts)))
                 .orElse(0);
     }
 

@@ -7,6 +7,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.ToIntBiFunction;
 import org.waggle.common.data.Choice;
 import org.waggle.common.data.Precision;
 import org.waggle.common.recipe.EngineRecipe;
@@ -43,6 +44,8 @@ public interface ResolutionContext {
      * @param format how it was prompted in earlier training
      * @param loraTargets gives the module names for a selection such as {@code all-linear}
      * @param missingStop gives the token with which its chat template ends a turn, if generation does not stop at it
+     * @param reasoningTokens gives the least default of {@code max-tokens}, which is 0 unless it reasons. It takes a
+     *     chat template that replaces the model's, or an empty text, and the prompt settings.
      */
     record Checkpoint(
             long parameters,
@@ -53,7 +56,8 @@ public interface ResolutionContext {
             int defaultTokens,
             TrainedFormat format,
             Function<String, List<String>> loraTargets,
-            Supplier<Optional<String>> missingStop) {}
+            Supplier<Optional<String>> missingStop,
+            ToIntBiFunction<String, PromptRecipe> reasoningTokens) {}
 
     /** Returns the cluster that the run will use. */
     Cluster cluster();
@@ -66,15 +70,6 @@ public interface ResolutionContext {
 
     /** Returns the metadata of the model in a folder. */
     Checkpoint checkpoint(String folder);
-
-    /**
-     * Returns the least default of {@code max-tokens} for a model that reasons; 0 for any other.
-     *
-     * @param template the chat template that replaces the model's; empty for none
-     */
-    default int reasoningTokens(String folder, String template, PromptRecipe prompts) {
-        return 0;
-    }
 
     /** Returns the format of a model that is to be evaluated in place of the one that the recipe trains, if any. */
     Optional<TrainedFormat> evaluated();
@@ -120,6 +115,11 @@ public interface ResolutionContext {
 
     /** Returns the engine settings, with those in {@code open} changed until the run fits in GPU memory. */
     EngineRecipe fitted(Recipe recipe, Set<Choice> open);
+
+    /** Returns whether a recipe fits the executors' memory and its teachers' contexts; true if they are unknown. */
+    default boolean fits(Recipe recipe) {
+        return true;
+    }
 
     /**
      * Receives each resolved key's path, YAML value and rule. A later call for the same key supersedes an earlier one.

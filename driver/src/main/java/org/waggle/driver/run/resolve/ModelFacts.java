@@ -56,13 +56,12 @@ public final class ModelFacts {
                     new ModelLoader(storage).format(folder.folder(), model),
                     selection -> new LoraSelection(model.shape(), selection).targets(warn),
                     () -> new PromptInspection(TokenizerCache.prompts(model.files(), new PromptRecipe.Plain()))
-                            .endOfTurnWithoutStop());
+                            .endOfTurnWithoutStop(),
+                    (template, prompts) -> reasoningTokens(model, template, prompts));
         });
     }
 
-    /** Implements {@link RunResolutionContext#reasoningTokens}. */
-    int reasoningTokens(String name, String template, PromptRecipe prompts) {
-        ModelSpec model = ModelSource.resolve(storage, name).folder().spec();
+    private static int reasoningTokens(ModelSpec model, String template, PromptRecipe prompts) {
         Map<String, String> files = new TreeMap<>(model.files());
         if (!template.isEmpty()) {
             files.put(ChatTemplate.FILE, template);

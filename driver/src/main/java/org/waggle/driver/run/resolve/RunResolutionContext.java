@@ -10,7 +10,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -26,7 +25,6 @@ import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.PlacementRecipe;
-import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.resolve.BegunRun;
 import org.waggle.common.recipe.resolve.CompletionLimits;
@@ -43,6 +41,9 @@ import org.waggle.driver.dataset.source.FileSchemaInference;
 import org.waggle.driver.dataset.source.ReadingModel;
 import org.waggle.driver.dataset.source.TableSchemaInference;
 import org.waggle.driver.run.memory.GpuFit;
+import org.waggle.driver.run.memory.Hardware;
+import org.waggle.driver.run.memory.PlacedRun;
+import org.waggle.driver.run.memory.estimate.ReferencePlan;
 import org.waggle.driver.run.memory.estimate.RunMemory;
 import org.waggle.driver.spark.GpuSize;
 import org.waggle.driver.spark.RunningCluster;
@@ -232,11 +233,6 @@ public final class RunResolutionContext implements ResolutionContext {
         return checkpoints.of(folder, this::warn);
     }
 
-    @Override
-    public int reasoningTokens(String folder, String template, PromptRecipe prompts) {
-        return checkpoints.reasoningTokens(folder, template, prompts);
-    }
-
     /** Returns the facts about models that defaults have been chosen by. */
     ModelFacts modelFacts() {
         return checkpoints;
@@ -266,9 +262,25 @@ public final class RunResolutionContext implements ResolutionContext {
     }
 
     private EngineRecipe fit(Recipe recipe, Set<Choice> open) {
-        long reported = GpuSize.isAssumed(settings) ? executors.gpuBytes() : 0;
-        return GpuFit.of(reported > 0 ? reported : GpuSize.fromSettings(settings), settings, recipe.engine())
+        return GpuFit.of(gpuBytes(), settings, recipe.engine())
                 .engine(RunMemory.of(recipe, storage).onGpusOf(settings), open);
+    }
+
+    private long gpuBytes() {
+        long reported = GpuSize.isAssumed(settings) ? executors.gpuBytes() : 0;
+        return reported > 0 ? reported : GpuSize.fromSettings(settings);
+    }
+
+    @Override
+    public boolean fits(Recipe recipe) {
+        Hardware hardware = Hardware.here(cluster().hasGpus() ? gpuBytes() : 0);
+        return new ReferencePlan(recipe, storage).findError().isEmpty()
+                && new PlacedRun(
+                                RunMemory.of(recipe, storage),
+                                settings,
+                                cluster().executors(),
+                                hardware)
+                        .fits();
     }
 
     @Override
@@ -316,14 +328,10 @@ public final class RunResolutionContext implements ResolutionContext {
 
     @Override
     public boolean hasHeldOutSplit(String path, String format) {
-        return unlessUnreadable(() -> dataFormat(format)
-                .filter(known -> new DataFiles(storage, known).hasHeldOutSplit(path))
-                .isPresent());
-    }
-
-    private static boolean unlessUnreadable(BooleanSupplier test) {
         try {
-            return test.getAsBoolean();
+            return dataFormat(format)
+                    .filter(known -> new DataFiles(storage, known).hasHeldOutSplit(path))
+                    .isPresent();
         } catch (RunException e) {
             // A recipe that names its format and columns can be read without its data; reading them reports this.
             if (e.kind() == FailureKind.INPUT) {
