@@ -38,7 +38,7 @@ public record SlotPlanner(int min, int max, Precision precision, GpuShare share,
     public static final int MAX_SLOTS = 256;
 
     /** The tokens of all slots on a CPU. Long completions get fewer slots, or their KV cache would fill the host. */
-    private static final int CPU_TOKENS = 16 * 5120;
+    private static final int CPU_TOKENS = 64 * 1536;
 
     /**
      * What is generated. On CPUs only this and the lengths decide the slots, so that results do not depend on the
