@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.StopReason;
 import org.waggle.executor.model.policy.ModelSpec;
-import org.waggle.executor.rollout.ReasoningHabit;
+import org.waggle.executor.model.policy.ReasoningHabit;
+import org.waggle.executor.rollout.OpenedTags;
 
 /**
  * What a table keeps of a completion besides its text, so that rewards can read it as in training. Stored tables have
@@ -33,7 +34,7 @@ final class Ending {
 
     /** Returns the table with the tags that the model's chat template opens in the metadata of its completions. */
     static Dataset<Row> withOpened(Dataset<Row> table, String output, ModelSpec model) {
-        String opened = ReasoningHabit.of(model).opened();
+        String opened = ReasoningHabit.of(model).prompt().map(OpenedTags::of).orElse("");
         Metadata metadata = new MetadataBuilder().putString(OPENED, opened).build();
         return opened.isEmpty()
                 ? table

@@ -25,7 +25,7 @@ public final class OpenedTags {
     }
 
     /** Returns the tags that a prompt leaves open; empty if there are none. */
-    static String of(String prompt) {
+    public static String of(String prompt) {
         Matcher opened = AT_END.matcher(prompt);
         return opened.find() ? opened.group().strip() : "";
     }

@@ -14,11 +14,11 @@ import org.waggle.executor.model.ModelFolder;
 import org.waggle.executor.model.ModelSource;
 import org.waggle.executor.model.lora.LoraSelection;
 import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.ReasoningHabit;
 import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.prompt.PromptInspection;
 import org.waggle.executor.prompt.image.ImageProcessor;
-import org.waggle.executor.rollout.ReasoningHabit;
 import org.waggle.executor.rollout.inference.ModelLoader;
 
 /** What resolving a recipe finds out about its models. Each is read once, for all keys. */

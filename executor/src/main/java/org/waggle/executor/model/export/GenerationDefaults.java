@@ -11,9 +11,9 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.resolve.CompletionLimits;
 import org.waggle.common.storage.Json;
 import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.ReasoningHabit;
 import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.model.unread.GenerationSettings;
-import org.waggle.executor.rollout.ReasoningHabit;
 import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /**

@@ -15,11 +15,11 @@ import org.waggle.common.spi.Sampler;
 import org.waggle.executor.call.guard.Guarded;
 import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.policy.OpenPolicy;
+import org.waggle.executor.model.policy.ReasoningHabit;
 import org.waggle.executor.model.policy.SlotPlanner;
 import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.rollout.CollectedRollout;
 import org.waggle.executor.rollout.GroupSampler;
-import org.waggle.executor.rollout.ReasoningHabit;
 import org.waggle.executor.rollout.episode.Episodes;
 
 /**

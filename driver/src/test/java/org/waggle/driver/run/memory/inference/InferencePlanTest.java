@@ -77,6 +77,10 @@ class InferencePlanTest {
                                 .slots(SlotPlanner.AUTO, workload)
                                 .slots(shape, LONG)))
                 .containsExactly(32, 64, 16);
+        assertThat(InferencePlan.of(small, CPU)
+                        .slots(SlotPlanner.AUTO, Workload.ROWS)
+                        .slots(shape, new SlotPlanner.Demand(1000, 2048, 6144)))
+                .isEqualTo(16);
         assertThat(Stream.of(CPU, gpu(8, 1))
                         .map(gpu -> InferencePlan.of(small, gpu)
                                 .slots(301, Workload.TEXTS)

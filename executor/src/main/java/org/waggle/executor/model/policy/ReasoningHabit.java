@@ -1,4 +1,4 @@
-package org.waggle.executor.rollout;
+package org.waggle.executor.model.policy;
 
 import java.util.Map;
 import java.util.Optional;
@@ -6,8 +6,6 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.Reasoning;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
-import org.waggle.executor.model.policy.ModelSpec;
-import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.prompt.Prompts;
 import org.waggle.executor.prompt.ThinkingSwitch;
@@ -49,12 +47,8 @@ public record ReasoningHabit(Prompts prompts) {
                 .isPresent();
     }
 
-    /** Returns the tags that the template leaves open after a question; empty if there are none. */
-    public String opened() {
-        return prompt().map(OpenedTags::of).orElse("");
-    }
-
-    private Optional<String> prompt() {
+    /** Returns the prompt for a short question; empty if the template refuses that. */
+    public Optional<String> prompt() {
         try {
             return Optional.of(prompts.text(QUESTION));
         } catch (RunException e) {
