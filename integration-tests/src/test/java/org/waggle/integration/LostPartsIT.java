@@ -171,7 +171,7 @@ class LostPartsIT {
         PolicyModel model = new PolicyModel().setSource(data.model().toString()).setMaxTokens(2);
 
         assertThat(model.transform(table).first().<String>getAs("prediction")).isNotNull();
-        Files.writeString(data.model().resolve("waggle_prompts.yaml"), "{type: chat, system: Be brief.}");
+        Files.writeString(data.model().resolve("waggle_prompts.yaml"), "prompts: {type: chat, system: Be brief.}");
         assertThat(new PolicyModel()
                         .setSource(data.model().toString())
                         .setMaxTokens(2)

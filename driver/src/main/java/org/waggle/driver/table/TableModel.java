@@ -46,6 +46,7 @@ import org.waggle.driver.spark.files.ClusterResources;
 import org.waggle.driver.table.RowsWithColumns.Layout;
 import org.waggle.executor.model.ModelChoice;
 import org.waggle.executor.model.export.ModelExport;
+import org.waggle.executor.model.policy.ReasoningHabit;
 import org.waggle.executor.model.policy.SlotPlanner;
 import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.model.storage.SnapshotPaths;
@@ -155,6 +156,11 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
         return EpisodeRunner.defaultMaxTokens(model.spec());
     }
 
+    /** Returns the default limit on a completion, which is above the usual one if the model reasons. */
+    public int replyTokens(int usual) {
+        return ReasoningHabit.defaultTokens(model.spec(), usual);
+    }
+
     /** Validates the columns of {@link #answered} under the active session, and returns the schema of its result. */
     public static StructType answeredSchema(StructType schema, String input, String output, RowSampling draws) {
         return validated(schema, input, draws)
@@ -201,8 +207,9 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
         InferenceHints.printIgnored(model.spec(), settings);
         Requests requests = requests(table, inputs, draws, RequiredColumns.NONE, isRandom(settings));
         TableColumns result = columns.withOutput(output, DataTypes.StringType);
-        return sampled(
+        Dataset<Row> rows = sampled(
                 table, inputs, requests, result.withSamples(output, draws), new RowCompletions(requests, settings));
+        return Ending.withOpened(rows, output, model.spec());
     }
 
     /**
@@ -231,8 +238,9 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
         StructType result = columns.withOutput(output, DataTypes.StringType)
                 .with(output + EPISODE, DataTypes.StringType)
                 .withSamples(output, draws);
-        return sampled(table, inputs, requests, result, new RowEpisodes(requests, settings, runner))
+        Dataset<Row> rows = sampled(table, inputs, requests, result, new RowEpisodes(requests, settings, runner))
                 .withColumn(output + EPISODE, functions.from_json(TableColumns.column(output + EPISODE), transcript()));
+        return Ending.withOpened(rows, output, model.spec());
     }
 
     /**
@@ -265,7 +273,8 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
         Requests requests =
                 requests(table, inputs, draws, required, !sampler.ignoresSeed() && isRandom(sampler.settings()));
         StructType result = columns.withOutput(output, DataTypes.StringType).withSamples(output, draws);
-        return sampled(table, inputs, requests, result, new RowSearch(requests, prepared.withCode()));
+        Dataset<Row> rows = sampled(table, inputs, requests, result, new RowSearch(requests, prepared.withCode()));
+        return Ending.withOpened(rows, output, model.spec());
     }
 
     private void requireFits(SamplingSettings settings) {

@@ -235,9 +235,7 @@ public final class Prompts {
         }
         ArrayNode completion = ChatJson.completion(problem, text);
         ObjectNode chat = chat(problem, completion);
-        JsonNode messages = chat.path(Chats.MESSAGES);
-        int first = trains(problem, ReservedExtra.COMPLETION_ONLY) ? messages.size() - completion.size() : 0;
-        return trained(problem, chat, message -> message >= first && !Messages.isMasked(messages.get(message)));
+        return trained(problem, chat, Turns.trained(problem, chat.path(Chats.MESSAGES), completion));
     }
 
     /** Tokenizes as TRL's RewardTrainer does: the rendered conversation, or the joined text with EOS. */

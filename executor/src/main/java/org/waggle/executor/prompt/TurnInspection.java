@@ -1,5 +1,6 @@
 package org.waggle.executor.prompt;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
@@ -48,19 +49,21 @@ public record TurnInspection(Prompts prompts, Preprocessing preprocessing, Strin
      * follows. TRL trains without it too.
      */
     public Optional<String> lostReasoning(Problem problem, String text) {
-        ArrayNode completion = ChatJson.completion(problem, text);
         if (!prompts.generates() || !prompts.usesTemplate(problem) || preprocessing instanceof Preprocessing.Trl) {
             return Optional.empty();
         }
-        return IntStream.range(0, completion.size() - 1)
-                .filter(i -> completion.get(i + 1).path(Chats.ROLE).asText().equals("user"))
-                .mapToObj(completion::get)
-                .filter(message -> Messages.weight(message) != 0)
+        ArrayNode completion = ChatJson.completion(problem, text);
+        ObjectNode chat = prompts.chat(problem, completion);
+        JsonNode messages = chat.path(Chats.MESSAGES);
+        return IntStream.range(0, messages.size() - 1)
+                .filter(Turns.trained(problem, messages, completion))
+                .filter(i -> messages.get(i).path(Chats.ROLE).asText().equals("assistant")
+                        && messages.get(i + 1).path(Chats.ROLE).asText().equals("user"))
+                .mapToObj(messages::get)
                 .map(message -> new LastReply((ObjectNode) message).startOfReasoning())
                 .filter(start -> !start.isEmpty())
                 .findFirst()
-                .filter(start ->
-                        !prompts.render(prompts.chat(problem, completion)).contains(start))
+                .filter(start -> !prompts.render(chat).contains(start))
                 .map(
                         any ->
                                 "the reasoning of a trained turn before the last question (end a row at each turn, and give its earlier turns the weight 0)");

@@ -1,5 +1,7 @@
 package org.waggle.executor.prompt;
 
+import org.waggle.common.data.Problem;
+import org.waggle.executor.text.tokenizer.ReservedExtra;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -345,5 +347,12 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
             length++;
         }
         return length;
+    }
+
+    /** Tests the index of a message, in a conversation that ends with the completion, for whether SFT may train it. */
+    static IntPredicate trained(Problem problem, JsonNode messages, ArrayNode completion) {
+        boolean isCompletionOnly = ReservedExtra.COMPLETION_ONLY.equals(problem.extra().get(ReservedExtra.TRAINED));
+        int first = isCompletionOnly ? messages.size() - completion.size() : 0;
+        return message -> message >= first && !Messages.isMasked(messages.get(message));
     }
 }

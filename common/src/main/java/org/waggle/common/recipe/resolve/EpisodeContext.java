@@ -29,7 +29,7 @@ record EpisodeContext(AutoValues recipe) {
                 .toList();
         Stream<YamlNode> sampling = samplers.isEmpty() ? recipe.node("evaluators").stream() : samplers.stream();
         if (CompletionLimits.hasEnvironment(root)
-                && sampling.noneMatch(EpisodeContext::statesLength)
+                && sampling.noneMatch(CompletionLimits::statesLength)
                 && recipe.node("episodes").orElse(null) instanceof YamlNode.Mapping limits) {
             limits.values()
                     .computeIfPresent(
@@ -38,14 +38,6 @@ record EpisodeContext(AutoValues recipe) {
                                     ? new YamlNode.Scalar("0", false, Term.AUTO_OF.of(PATH))
                                     : value);
         }
-    }
-
-    private static boolean statesLength(YamlNode node) {
-        return node instanceof YamlNode.Mapping keys
-                && keys.values().entrySet().stream()
-                        .anyMatch(entry -> entry.getKey().equals(CompletionLimits.MAX_TOKENS)
-                                ? entry.getValue().origin().isStated()
-                                : statesLength(entry.getValue()));
     }
 
     /**

@@ -7,9 +7,11 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.ToIntBiFunction;
 import org.waggle.common.data.Choice;
 import org.waggle.common.data.Precision;
 import org.waggle.common.recipe.EngineRecipe;
+import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Recipe;
 
 /** Provides information about the cluster, models and data, for resolving a recipe's {@code auto} keys. */
@@ -42,6 +44,8 @@ public interface ResolutionContext {
      * @param format how it was prompted in earlier training
      * @param loraTargets gives the module names for a selection such as {@code all-linear}
      * @param missingStop gives the token with which its chat template ends a turn, if generation does not stop at it
+     * @param reasoningTokens gives the least default of {@code max-tokens}, which is 0 unless it reasons. It takes a
+     *     chat template that replaces the model's, or an empty text, and the prompt settings.
      */
     record Checkpoint(
             long parameters,
@@ -52,7 +56,8 @@ public interface ResolutionContext {
             int defaultTokens,
             TrainedFormat format,
             Function<String, List<String>> loraTargets,
-            Supplier<Optional<String>> missingStop) {}
+            Supplier<Optional<String>> missingStop,
+            ToIntBiFunction<String, PromptRecipe> reasoningTokens) {}
 
     /** Returns the cluster that the run will use. */
     Cluster cluster();

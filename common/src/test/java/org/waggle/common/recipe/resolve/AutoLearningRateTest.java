@@ -15,7 +15,16 @@ class AutoLearningRateTest {
     private static double rate(String argument, int width, boolean isDecoder, boolean isAdapted) {
         TrainedFormat format = new TrainedFormat(new PromptRecipe.Plain());
         Checkpoint model = new Checkpoint(
-                100_000_000, true, width, isDecoder, false, 512, format, any -> List.of(), Optional::empty);
+                100_000_000,
+                true,
+                width,
+                isDecoder,
+                false,
+                512,
+                format,
+                any -> List.of(),
+                Optional::empty,
+                (template, prompts) -> 0);
         return new AutoLearningRate(
                         Optional.of(argument).filter(text -> !text.isEmpty()), Optional.of(model), isAdapted)
                 .value()

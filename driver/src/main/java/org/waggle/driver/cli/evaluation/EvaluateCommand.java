@@ -3,11 +3,13 @@ package org.waggle.driver.cli.evaluation;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.checkpoint.CheckpointStore;
 import org.waggle.common.checkpoint.RunFolder;
@@ -31,7 +33,9 @@ import org.waggle.driver.observe.progress.StrictWarnings;
 import org.waggle.driver.run.evaluation.Evaluation;
 import org.waggle.driver.run.evaluation.Measurements;
 import org.waggle.driver.run.evaluation.ModelLoss;
+import org.waggle.driver.run.evaluation.UnseenRows;
 import org.waggle.driver.run.resolve.LazySpark;
+import org.waggle.driver.run.resolve.RunResolutionContext;
 import org.waggle.driver.run.resolve.ThinkingChoice;
 import org.waggle.driver.train.context.StopSignal;
 import org.waggle.driver.train.stage.heldout.Measurement;
@@ -70,6 +74,8 @@ import picocli.CommandLine.Spec;
             "  waggle evaluate --fool --reward math --task tasks/sums.yaml"
         })
 public final class EvaluateCommand implements Runnable {
+    private static final Pattern LENGTH = Pattern.compile("^evaluators.*max-tokens");
+
     @Mixin
     private RecipeOptions recipes = new RecipeOptions();
 
@@ -260,15 +266,24 @@ public final class EvaluateCommand implements Runnable {
         String path = folders.isRun(source)
                 ? Storage.shown(folders.modelFolder(source, choice.choice()).folder())
                 : source;
-        Evaluation.Inputs inputs = new FlagRecipe(
-                        task, path, opened, task.environment().read(spark, source), spark.resolutionContext(lazy))
-                .inputs(overrides());
+        RunResolutionContext context = spark.resolutionContext(lazy);
+        Evaluation.Inputs inputs =
+                new FlagRecipe(task, path, opened, task.environment().read(spark, source), context).inputs(overrides());
         Model model = choice.readFor(inputs.recipe(), spark.storage(), source);
-        Evaluation.Subject subject = new Evaluation.Subject(model, 0, Optional.empty());
+        Optional<UnseenRows> rows =
+                context.hasDecided(".held-out") ? Optional.of(unseenRows(source, folders)) : Optional.empty();
+        Evaluation.Subject subject = new Evaluation.Subject(model, 0, Optional.empty(), rows);
         SortedMap<String, Measurement> measured = new TreeMap<>();
         Evaluation.run(lazy.context(), inputs, subject, dataLog(inputs.recipe()), StopSignal.never())
                 .forEach((name, value) -> measured.put(name.substring(FlagRecipe.EVALUATOR.length() + 1), value));
         print(measured);
+    }
+
+    private UnseenRows unseenRows(String source, RunFolders folders) {
+        return folders.modelFolder(source, choice.choice())
+                .run()
+                .map(own -> UnseenRows.of(folders.storage(), own))
+                .orElse(new UnseenRows(Map.of()));
     }
 
     /** Returns the run's dataset snapshot, if the recipe's task is the same as the run's. */
@@ -290,11 +305,15 @@ public final class EvaluateCommand implements Runnable {
     }
 
     private List<String> overrides() {
-        List<String> overrides = new ArrayList<>(recipes.overrides());
+        List<String> overrides = new ArrayList<>(slots.after(precision.after(recipes.overrides())));
+        // A run's recipe is not resolved again, so it would not notice that a length is now stated.
+        if (task.statesLength() || overrides.stream().anyMatch(LENGTH.asPredicate())) {
+            overrides.add(0, "validation.max-cut-reasoning=1");
+        }
         if (allowed != null) {
             overrides.add(0, "warnings.allow=[%s]".formatted(allowed));
         }
-        return slots.after(precision.after(overrides));
+        return overrides;
     }
 
     private Recipe recipe(String source, RunFolders folders, LazySpark lazy) {

@@ -1,8 +1,10 @@
 package org.waggle.driver.run.resolve;
 
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.AdapterRecipe;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.resolve.ResolutionContext.Checkpoint;
@@ -12,6 +14,7 @@ import org.waggle.executor.model.ModelFolder;
 import org.waggle.executor.model.ModelSource;
 import org.waggle.executor.model.lora.LoraSelection;
 import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.model.policy.ReasoningHabit;
 import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.prompt.PromptInspection;
@@ -53,8 +56,22 @@ public final class ModelFacts {
                     new ModelLoader(storage).format(folder.folder(), model),
                     selection -> new LoraSelection(model.shape(), selection).targets(warn),
                     () -> new PromptInspection(TokenizerCache.prompts(model.files(), new PromptRecipe.Plain()))
-                            .endOfTurnWithoutStop());
+                            .endOfTurnWithoutStop(),
+                    (template, prompts) -> reasoningTokens(model, template, prompts));
         });
+    }
+
+    private static int reasoningTokens(ModelSpec model, String template, PromptRecipe prompts) {
+        Map<String, String> files = new TreeMap<>(model.files());
+        if (!template.isEmpty()) {
+            files.put(ChatTemplate.FILE, template);
+        }
+        try {
+            return ReasoningHabit.defaultTokens(model, files, prompts, 0);
+        } catch (RunException e) {
+            // Validation reports a damaged template or tokenizer, with the key that names it.
+            return 0;
+        }
     }
 
     /** Reads the models again, and returns whether any has another size than before. */

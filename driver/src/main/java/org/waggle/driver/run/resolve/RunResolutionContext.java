@@ -10,7 +10,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -329,14 +328,10 @@ public final class RunResolutionContext implements ResolutionContext {
 
     @Override
     public boolean hasHeldOutSplit(String path, String format) {
-        return unlessUnreadable(() -> dataFormat(format)
-                .filter(known -> new DataFiles(storage, known).hasHeldOutSplit(path))
-                .isPresent());
-    }
-
-    private static boolean unlessUnreadable(BooleanSupplier test) {
         try {
-            return test.getAsBoolean();
+            return dataFormat(format)
+                    .filter(known -> new DataFiles(storage, known).hasHeldOutSplit(path))
+                    .isPresent();
         } catch (RunException e) {
             // A recipe that names its format and columns can be read without its data; reading them reports this.
             if (e.kind() == FailureKind.INPUT) {
@@ -388,6 +383,11 @@ public final class RunResolutionContext implements ResolutionContext {
     @Override
     public void decided(String key, String value, String rule) {
         decisions.put(key, "# auto          %s: %s (%s)\n".formatted(key, value, rule));
+    }
+
+    /** Returns whether a key whose path has this ending was chosen automatically. */
+    public boolean hasDecided(String ending) {
+        return decisions.keySet().stream().anyMatch(key -> key.endsWith(ending));
     }
 
     /** Returns the settings chosen automatically so far, one per line. */

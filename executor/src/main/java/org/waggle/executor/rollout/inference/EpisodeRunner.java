@@ -15,6 +15,7 @@ import org.waggle.common.spi.Sampler;
 import org.waggle.executor.call.guard.Guarded;
 import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.policy.OpenPolicy;
+import org.waggle.executor.model.policy.ReasoningHabit;
 import org.waggle.executor.model.policy.SlotPlanner;
 import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.rollout.CollectedRollout;
@@ -42,7 +43,8 @@ public record EpisodeRunner(Guarded<Environment> environment, EpisodeRecipe limi
 
     /** Returns the default {@code max-tokens} of an episode. */
     public static int defaultMaxTokens(ModelSpec model) {
-        return Math.min(MAX_TOKENS, model.text().maxPositions() / 2);
+        return ReasoningHabit.defaultTokens(
+                model, Math.min(MAX_TOKENS, model.text().maxPositions() / 2));
     }
 
     /**
