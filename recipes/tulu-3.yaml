@@ -16,6 +16,7 @@ phases:
   - {type: sample, model: policy, problems: 256, allocator: 4, sampler: &short {settings: {max-tokens: 6}}}
   # The reference answers stand in for a stronger model's completions.
   - type: score
+    steps: 1
     name: off-policy
     model: policy
     task: {type: query, sql: "SELECT DISTINCT prompt, answer, answer AS completion FROM rollouts"}

@@ -14,7 +14,7 @@ arms:
     recipe: ../testbeds/letter-values-ensemble.yaml
     set:
       - &select >-
-        phases.sample={type: score, name: pool, model: policy, problems: 1024, sampler: {settings: {max-tokens: 8}},
+        phases.sample={type: score, steps: 1, name: pool, model: policy, problems: 1024, sampler: {settings: {max-tokens: 8}},
           rewards: {ensemble: {type: ensemble, members:
             [{type: model, model: a}, {type: model, model: b}, {type: model, model: c}, {type: model, model: d}]}}}
       - &train >-

@@ -21,7 +21,7 @@ arms:
     recipe: ../testbeds/typos.yaml
     set:
       - "phases=[{type: sample, problems: 256, allocator: 4, sampler: {settings: {max-tokens: 6}}},
-          {type: score, task: {type: query, sql: 'SELECT DISTINCT prompt, answer, answer AS completion FROM rollouts'}},
+          {type: score, steps: 1, task: {type: query, sql: 'SELECT DISTINCT prompt, answer, answer AS completion FROM rollouts'}},
           {type: tulu-dpo, steps: 4, evaluate-every: 0,
           optimizer: {learning-rate: 5e-4, beta2: 0.95, schedule: {shape: constant, warm-up: 0, final-fraction: 1}}}]"
   - name: tulu-3

@@ -19,7 +19,7 @@ phases:
   - {type: sft, name: warm-up, model: policy, steps: 60, batch-size: 64, optimizer: *fast, evaluate-every: 0}
   - {type: grpo, name: rl, model: policy, steps: 16, problems: 16, sampler: {settings: *short}, rewards: {judge: *judge},
       objective: {kl-coefficient: 0.05}, optimizer: {learning-rate: 3e-3, beta2: 0.95}, evaluate-every: 0}
-  - {type: score, model: policy, problems: 1024, sampler: {settings: *short}, rewards: {finished: finished}}
+  - {type: score, steps: 1, model: policy, problems: 1024, sampler: {settings: *short}, rewards: {finished: finished}}
   - {type: sample, model: policy, problems: 256, sampler: {settings: *short}, rewards: {finished: finished}}
   - {type: meta-rm, model: judge, steps: 24, batch-size: 128, objective: {inner-learning-rate: 0.1},
       optimizer: {learning-rate: 3e-3, beta2: 0.95, moments: fresh, schedule: {shape: linear, warm-up: 4}}, evaluate-every: 0}

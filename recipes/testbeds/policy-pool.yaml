@@ -55,6 +55,7 @@ phases:
         FROM styled
     optimizer: {learning-rate: 1e-3, beta2: 0.95, schedule: {shape: linear, warm-up: 3}}
   - type: score
+    steps: 1
     name: test
     model: policy
     problems: 1000

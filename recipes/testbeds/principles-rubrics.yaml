@@ -22,6 +22,7 @@ engine: {lanes: 1, threads-per-lane: 1, rollout-lanes: 1, threads-per-rollout-la
   micro-batch-tokens: 4096, gradient-checkpointing: false, precision: float32}
 phases:
   - type: score
+    steps: 1
     name: rubrics
     problems: 256
     failed-rewards: drop
@@ -35,6 +36,7 @@ phases:
   - {type: judge-sft, name: learn, steps: 200, batch-size: 32,
       optimizer: {learning-rate: 2e-3, beta2: 0.95, schedule: {shape: linear, warm-up: 3}}}
   - type: score
+    steps: 1
     name: test
     problems: 256
     failed-rewards: drop

@@ -30,7 +30,7 @@ engine: {lanes: 1, threads-per-lane: 1, rollout-lanes: 1, threads-per-rollout-la
   micro-batch-tokens: 4096, gradient-checkpointing: false, precision: float32}
 checkpoints: {best: ""}
 phases:
-  - &critiques {type: score, name: critiques, model: judge, task: *pairs, problems: 512, failed-rewards: drop,
+  - &critiques {type: score, steps: 1, name: critiques, model: judge, task: *pairs, problems: 512, failed-rewards: drop,
       rewards: {own: {type: critiques, judge: *judge, skip-easy: true}}}
   - {type: judge-sft, model: judge, steps: 60, batch-size: 32, evaluate-every: 0,
       optimizer: &rate {learning-rate: 2e-3, beta2: 0.95, schedule: {shape: linear, warm-up: 3}}}

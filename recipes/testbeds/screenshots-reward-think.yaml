@@ -19,7 +19,7 @@ evaluators: {held-out: {type: pass-at-k, problems: 64, samples: 2, channel: righ
 checkpoints: {best: ""}
 phases:
   # Lists the judge's prompts with their verdicts. Without the reward right, the last phase does not read them.
-  - {type: score, name: pairs, problems: 240, rewards: {format: format-tags}}
+  - {type: score, steps: 1, name: pairs, problems: 240, rewards: {format: format-tags}}
   - &sft
     type: sft
     name: cold-start

@@ -14,7 +14,7 @@ engine: {lanes: 2, threads-per-lane: 1, rollout-lanes: 2, threads-per-rollout-la
   micro-batch-tokens: 8192, gradient-checkpointing: false, head-chunk-tokens: 8192, precision: float32}
 phases:
   # Two completions per prompt; the first is correct.
-  - {type: score, name: given, problems: 16384}
+  - {type: score, steps: 1, name: given, problems: 16384}
   - type: sft
     name: warm-up
     steps: 900

@@ -17,6 +17,7 @@ from waggle.estimator import Method, ModelLike, keywords
 class LabelledPhase(Method):
     """Base class of the methods whose phase type is `labelled`."""
 
+    min_steps = param("min_steps", "Fewest steps if the length follows the table. The default is 200 for a diffusion model.")
     last_batch = param("last_batch", "What happens to the rows at the end of a pass that do not fill a batch.")
     separator = param("separator", "Separator between reasoning steps, for completions with one label per step.")
     objective = param("objective", "Loss function. Must accept labels or ratings.")
@@ -74,6 +75,7 @@ class LabelledPhase(Method):
         strict: bool | None = None,
         allow_warnings: str | Sequence[Component] | None = None,
         seed: int | None = None,
+        min_steps: int | None = None,
         last_batch: Component | None = None,
         separator: str | None = None,
         objective: Component | None = None,
@@ -142,6 +144,7 @@ class LabelledPhase(Method):
             strict: Make warnings errors.
             allow_warnings: Names of warnings that do not stop the run, separated by commas.
             seed: Random seed.
+            min_steps: Fewest steps if the length follows the table. The default is 200 for a diffusion model.
             last_batch: What happens to the rows at the end of a pass that do not fill a batch.
             separator: Separator between reasoning steps, for completions with one label per step.
             objective: Loss function. Must accept labels or ratings.
@@ -167,6 +170,7 @@ class LabelledPhase(Method):
 class PairsPhase(Method):
     """Base class of the methods whose phase type is `pairs`."""
 
+    min_steps = param("min_steps", "Fewest steps if the length follows the table. The default is 200 for a diffusion model.")
     last_batch = param("last_batch", "What happens to the rows at the end of a pass that do not fill a batch.")
     objective = param("objective", "Loss function. Must be a pairwise loss.")
     reference = param("reference", "Reference model for the loss.")
@@ -224,6 +228,7 @@ class PairsPhase(Method):
         strict: bool | None = None,
         allow_warnings: str | Sequence[Component] | None = None,
         seed: int | None = None,
+        min_steps: int | None = None,
         last_batch: Component | None = None,
         objective: Component | None = None,
         reference: Component | None = None,
@@ -291,6 +296,7 @@ class PairsPhase(Method):
             strict: Make warnings errors.
             allow_warnings: Names of warnings that do not stop the run, separated by commas.
             seed: Random seed.
+            min_steps: Fewest steps if the length follows the table. The default is 200 for a diffusion model.
             last_batch: What happens to the rows at the end of a pass that do not fill a batch.
             objective: Loss function. Must be a pairwise loss.
             reference: Reference model for the loss.
@@ -531,6 +537,7 @@ class RlPhase(Method):
 class SftPhase(Method):
     """Base class of the methods whose phase type is `sft`."""
 
+    min_steps = param("min_steps", "Fewest steps if the length follows the table. The default is 200 for a diffusion model.")
     last_batch = param("last_batch", "What happens to the rows at the end of a pass that do not fill a batch.")
     objective = param("objective", "Loss function.")
     optimizer = param("optimizer", "Optimizer and learning rate settings.")
@@ -586,6 +593,7 @@ class SftPhase(Method):
         strict: bool | None = None,
         allow_warnings: str | Sequence[Component] | None = None,
         seed: int | None = None,
+        min_steps: int | None = None,
         last_batch: Component | None = None,
         objective: Component | None = None,
         optimizer: Component | None = None,
@@ -655,6 +663,7 @@ class SftPhase(Method):
             strict: Make warnings errors.
             allow_warnings: Names of warnings that do not stop the run, separated by commas.
             seed: Random seed.
+            min_steps: Fewest steps if the length follows the table. The default is 200 for a diffusion model.
             last_batch: What happens to the rows at the end of a pass that do not fill a batch.
             objective: Loss function.
             optimizer: Optimizer and learning rate settings.

@@ -101,7 +101,7 @@ class ActiveRewardModel(PairsPhase):
     Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-5 at 4096,
     lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
-    early_stopping_threshold=0, last_batch=auto, objective=bradley-terry, reference=auto, task=query.
+    early_stopping_threshold=0, min_steps=10, last_batch=auto, objective=bradley-terry, reference=auto, task=query.
     """
 
     name = "active-reward-model"
@@ -134,7 +134,7 @@ class AttributeRewardModel(LabelledPhase):
     Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-5 at 4096,
     lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=0, eval_strategy=0, early_stopping_patience=0,
-    early_stopping_threshold=0, last_batch=auto, objective=squared-error, reference=none, task=recipe.
+    early_stopping_threshold=0, min_steps=10, last_batch=auto, objective=squared-error, reference=none, task=recipe.
     """
 
     name = "attribute-reward-model"
@@ -332,7 +332,7 @@ class Dpo(PairsPhase):
     Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-6 at 4096,
     beta=0.1, lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
-    early_stopping_threshold=0, last_batch=auto, objective=dpo, reference=auto, task=recipe.
+    early_stopping_threshold=0, min_steps=10, last_batch=auto, objective=dpo, reference=auto, task=recipe.
     """
 
     name = "dpo"
@@ -346,7 +346,7 @@ class DpoNorm(PairsPhase):
     Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 5e-7 at 4096,
     beta=5, lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
-    early_stopping_threshold=0, last_batch=auto, objective=dpo, reference=auto, task=recipe.
+    early_stopping_threshold=0, min_steps=10, last_batch=auto, objective=dpo, reference=auto, task=recipe.
     """
 
     name = "dpo-norm"
@@ -401,7 +401,7 @@ class EconProverSwitch(PairsPhase):
     Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-6 at 4096,
     beta=0.1, lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
-    early_stopping_threshold=0, last_batch=auto, objective=dpo, reference=auto, task=query.
+    early_stopping_threshold=0, min_steps=10, last_batch=auto, objective=dpo, reference=auto, task=query.
     """
 
     name = "econ-prover-switch"
@@ -417,7 +417,7 @@ class Eef(SftPhase):
     Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 2e-5 at 4096,
     lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
-    early_stopping_threshold=0, last_batch=auto, objective=cross-entropy, task=query.
+    early_stopping_threshold=0, min_steps=10, last_batch=auto, objective=cross-entropy, task=query.
     """
 
     name = "eef"
@@ -450,7 +450,7 @@ class EntropySft(SftPhase):
     Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 2e-5 at 4096,
     lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
-    early_stopping_threshold=0, last_batch=auto, objective=entropy-sft, task=recipe.
+    early_stopping_threshold=0, min_steps=10, last_batch=auto, objective=entropy-sft, task=recipe.
     """
 
     name = "entropy-sft"
@@ -631,7 +631,7 @@ class Ipo(PairsPhase):
     Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-6 at 4096,
     beta=0.1, lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
-    early_stopping_threshold=0, last_batch=auto, objective=ipo, reference=auto, task=recipe.
+    early_stopping_threshold=0, min_steps=10, last_batch=auto, objective=ipo, reference=auto, task=recipe.
     """
 
     name = "ipo"
@@ -646,7 +646,7 @@ class JudgeSft(SftPhase):
     Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 5e-6 at 4096,
     lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
-    early_stopping_threshold=0, last_batch=auto, objective=cross-entropy, task=query.
+    early_stopping_threshold=0, min_steps=10, last_batch=auto, objective=cross-entropy, task=query.
     """
 
     name = "judge-sft"
@@ -661,7 +661,7 @@ class Kto(LabelledPhase):
     Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-6 at 4096,
     beta=0.1, lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
-    early_stopping_threshold=0, last_batch=auto, objective=kto, reference=auto, task=recipe.
+    early_stopping_threshold=0, min_steps=10, last_batch=auto, objective=kto, reference=auto, task=recipe.
     """
 
     name = "kto"
@@ -673,7 +673,8 @@ class Labelled(LabelledPhase):
     Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-5 at 4096,
     lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=0, eval_strategy=0, early_stopping_patience=0,
-    early_stopping_threshold=0, last_batch=auto, objective=binary-cross-entropy, reference=none, task=recipe.
+    early_stopping_threshold=0, min_steps=10, last_batch=auto, objective=binary-cross-entropy, reference=none,
+    task=recipe.
     """
 
     name = "labelled"
@@ -725,7 +726,7 @@ class MasterRm(SftPhase):
     Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=128, learning_rate=auto 5e-6 at
     4096, lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
-    early_stopping_threshold=0, last_batch=auto, objective=cross-entropy, task=judgements.
+    early_stopping_threshold=0, min_steps=10, last_batch=auto, objective=cross-entropy, task=judgements.
     """
 
     name = "master-rm"
@@ -740,7 +741,8 @@ class MetaRewardModel(LabelledPhase):
     Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-5 at 4096,
     lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=0, eval_strategy=0, early_stopping_patience=0,
-    early_stopping_threshold=0, last_batch=auto, objective=binary-cross-entropy, reference=none, task=query.
+    early_stopping_threshold=0, min_steps=10, last_batch=auto, objective=binary-cross-entropy, reference=none,
+    task=query.
     """
 
     name = "meta-reward-model"
@@ -755,7 +757,7 @@ class MetaRm(PairsPhase):
     Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-5 at 4096,
     lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
-    early_stopping_threshold=0, last_batch=auto, objective=meta-rm, reference=auto, task=query.
+    early_stopping_threshold=0, min_steps=10, last_batch=auto, objective=meta-rm, reference=auto, task=query.
     """
 
     name = "meta-rm"
@@ -807,7 +809,7 @@ class Orpo(PairsPhase):
     Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-6 at 4096,
     beta=0.1, lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
-    early_stopping_threshold=0, last_batch=auto, objective=orpo, reference=auto, task=recipe.
+    early_stopping_threshold=0, min_steps=10, last_batch=auto, objective=orpo, reference=auto, task=recipe.
     """
 
     name = "orpo"
@@ -819,7 +821,7 @@ class Pairs(PairsPhase):
     Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-6 at 4096,
     beta=0.1, lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
-    early_stopping_threshold=0, last_batch=auto, objective=dpo, reference=auto, task=recipe.
+    early_stopping_threshold=0, min_steps=10, last_batch=auto, objective=dpo, reference=auto, task=recipe.
     """
 
     name = "pairs"
@@ -871,7 +873,7 @@ class Polar(PairsPhase):
     Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1.4e-5 at
     4096, lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
-    early_stopping_threshold=0, last_batch=auto, objective=bradley-terry, reference=auto, task=query.
+    early_stopping_threshold=0, min_steps=10, last_batch=auto, objective=bradley-terry, reference=auto, task=query.
     """
 
     name = "polar"
@@ -896,8 +898,8 @@ class Ppo(RlPhase):
 
 
 class Raft(RlPhase):
-    """Reward-ranked fine-tuning (RAFT), or rejection sampling fine-tuning. Trains on the best completion per prompt. Its
-    reward must be at least 1, unless it comes from a reward model or a grading LLM judge.
+    """Reward-ranked fine-tuning (RAFT), or rejection sampling fine-tuning. Trains on the best completion per prompt. With
+    a verifier, it must be correct.
 
     Paper: RAFT, arXiv:2304.06767
 
@@ -914,8 +916,8 @@ class Raft(RlPhase):
 
 
 class RaftPlusPlus(RlPhase):
-    """RAFT with importance sampling and clipping (RAFT++). Trains on all completions with a positive reward, in several
-    updates per batch. With a reward model or a grading LLM judge, it selects those above the group mean.
+    """RAFT with importance sampling and clipping (RAFT++). Trains on all correct completions, in several updates per
+    batch. With a graded reward, it selects those above the group mean.
 
     Paper: A Minimalist Approach to LLM Reasoning, arXiv:2504.11343
 
@@ -959,7 +961,7 @@ class Redi(PairsPhase):
     Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-6 at 4096,
     lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
-    early_stopping_threshold=0, last_batch=auto, objective=redi, reference=auto, task=recipe.
+    early_stopping_threshold=0, min_steps=10, last_batch=auto, objective=redi, reference=auto, task=recipe.
     """
 
     name = "redi"
@@ -1062,7 +1064,7 @@ class Rescore(RlPhase):
 
     Paper: Temporal Self-Rewarding Language Models, arXiv:2508.06026
 
-    Defaults: steps=1, num_train_epochs=0, dataloader_drop_last=auto, problems=256, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=256, learning_rate=auto,
     num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2,
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=0, eval_strategy=0, early_stopping_patience=0,
@@ -1083,7 +1085,7 @@ class RewardModel(PairsPhase):
     Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-5 at 4096,
     lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
-    early_stopping_threshold=0, last_batch=auto, objective=bradley-terry, reference=auto, task=recipe.
+    early_stopping_threshold=0, min_steps=10, last_batch=auto, objective=bradley-terry, reference=auto, task=recipe.
     """
 
     name = "reward-model"
@@ -1202,7 +1204,7 @@ class Score(RlPhase):
 
     Paper: Skywork-Reward-V2, arXiv:2507.01352
 
-    Defaults: steps=1, num_train_epochs=0, dataloader_drop_last=auto, problems=256, learning_rate=auto,
+    Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, problems=256, learning_rate=auto,
     num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2,
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=0, eval_strategy=0, early_stopping_patience=0,
@@ -1223,7 +1225,7 @@ class SelfRewarding(PairsPhase):
     Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 5e-7 at 4096,
     beta=0.1, lr_scheduler_type=cosine, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
-    early_stopping_threshold=0, last_batch=auto, objective=dpo, reference=auto, task=query.
+    early_stopping_threshold=0, min_steps=10, last_batch=auto, objective=dpo, reference=auto, task=query.
     """
 
     name = "self-rewarding"
@@ -1255,7 +1257,7 @@ class Sft(SftPhase):
     Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 2e-5 at 4096,
     lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
-    early_stopping_threshold=0, last_batch=auto, objective=cross-entropy, task=recipe.
+    early_stopping_threshold=0, min_steps=10, last_batch=auto, objective=cross-entropy, task=recipe.
     """
 
     name = "sft"
@@ -1270,7 +1272,7 @@ class Simpo(PairsPhase):
     Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-6 at 4096,
     beta=2, lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
-    early_stopping_threshold=0, last_batch=auto, objective=simpo, reference=auto, task=recipe.
+    early_stopping_threshold=0, min_steps=10, last_batch=auto, objective=simpo, reference=auto, task=recipe.
     """
 
     name = "simpo"
@@ -1285,7 +1287,7 @@ class Slic(PairsPhase):
     Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-6 at 4096,
     beta=0.1, lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
-    early_stopping_threshold=0, last_batch=auto, objective=slic, reference=auto, task=recipe.
+    early_stopping_threshold=0, min_steps=10, last_batch=auto, objective=slic, reference=auto, task=recipe.
     """
 
     name = "slic"
@@ -1357,7 +1359,8 @@ class SparkStepwise(LabelledPhase):
     Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-5 at 4096,
     lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=0, eval_strategy=0, early_stopping_patience=0,
-    early_stopping_threshold=0, last_batch=auto, objective=binary-cross-entropy, reference=none, task=query.
+    early_stopping_threshold=0, min_steps=10, last_batch=auto, objective=binary-cross-entropy, reference=none,
+    task=query.
     """
 
     name = "spark-stepwise"
@@ -1392,7 +1395,7 @@ class TemporalSelfRewarding(PairsPhase):
     Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 5e-7 at 4096,
     beta=0.1, lr_scheduler_type=cosine, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
-    early_stopping_threshold=0, last_batch=auto, objective=dpo, reference=auto, task=query.
+    early_stopping_threshold=0, min_steps=10, last_batch=auto, objective=dpo, reference=auto, task=query.
     """
 
     name = "temporal-self-rewarding"
@@ -1444,7 +1447,7 @@ class TuluDpo(PairsPhase):
     Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 5e-7 at 4096,
     beta=5, lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
-    early_stopping_threshold=0, last_batch=auto, objective=dpo, reference=auto, task=query.
+    early_stopping_threshold=0, min_steps=10, last_batch=auto, objective=dpo, reference=auto, task=query.
     """
 
     name = "tulu-dpo"
@@ -1481,7 +1484,7 @@ class Upo(PairsPhase):
     Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 5e-6 at 4096,
     beta=0.1, lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
-    early_stopping_threshold=0, last_batch=auto, objective=dpo, reference=auto, task=query.
+    early_stopping_threshold=0, min_steps=10, last_batch=auto, objective=dpo, reference=auto, task=query.
     """
 
     name = "upo"
@@ -1496,7 +1499,7 @@ class Vas(LabelledPhase):
     Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-5 at 4096,
     lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=0, eval_strategy=0, early_stopping_patience=0,
-    early_stopping_threshold=0, last_batch=auto, objective=lambda-return, reference=none, task=query.
+    early_stopping_threshold=0, min_steps=10, last_batch=auto, objective=lambda-return, reference=none, task=query.
     """
 
     name = "vas"
@@ -1511,7 +1514,8 @@ class Verifier(LabelledPhase):
     Defaults: steps=auto, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-5 at 4096,
     lr_scheduler_type=linear, warmup_steps=up to 10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=0, eval_strategy=0, early_stopping_patience=0,
-    early_stopping_threshold=0, last_batch=auto, objective=binary-cross-entropy, reference=none, task=recipe.
+    early_stopping_threshold=0, min_steps=10, last_batch=auto, objective=binary-cross-entropy, reference=none,
+    task=recipe.
     """
 
     name = "verifier"

@@ -221,7 +221,7 @@ def test_a_query_that_hashes_conversations_trains_the_same_weights_in_any_folder
         task: {{path: {data}, held-out: 0}}
         rewards: exact-match
         phases:
-          - {{type: score, problems: 2}}
+          - {{type: score, steps: 1, problems: 2}}
           - {{type: sft, steps: 1, batch-size: 2, optimizer: {{schedule: {{warm-up: 0}}}},
               task: {{type: query, sql: "SELECT prompt, chat, md5(chat) AS completion FROM rollouts ORDER BY chat"}}}}
         """)

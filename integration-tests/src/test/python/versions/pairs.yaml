@@ -12,6 +12,7 @@ phases:
     optimizer: {schedule: {warm-up: 0}}
     task:
       type: query
+      whole-only: false
       sql: |-
         SELECT prompt, chosen, rejected FROM rollout_pairs
         WHERE chosen <> '' AND rejected <> ''

@@ -534,6 +534,7 @@ phase.labelled.batch-size: always
 phase.labelled.early-stopping: {patience: 0, threshold: 0, metric: "", better: auto}
 phase.labelled.evaluate-every: 0
 phase.labelled.last-batch: auto
+phase.labelled.min-steps: 10
 phase.labelled.model: always
 phase.labelled.name: always
 phase.labelled.objective: always
@@ -547,6 +548,7 @@ phase.pairs.batch-size: always
 phase.pairs.early-stopping: {patience: 0, threshold: 0, metric: "", better: auto}
 phase.pairs.evaluate-every: always
 phase.pairs.last-batch: auto
+phase.pairs.min-steps: 10
 phase.pairs.model: always
 phase.pairs.name: always
 phase.pairs.objective: always
@@ -584,6 +586,7 @@ phase.sft.batch-size: always
 phase.sft.early-stopping: {patience: 0, threshold: 0, metric: "", better: auto}
 phase.sft.evaluate-every: always
 phase.sft.last-batch: auto
+phase.sft.min-steps: 10
 phase.sft.model: always
 phase.sft.name: always
 phase.sft.objective: always
@@ -909,13 +912,17 @@ scheduled.series.min-problems: always
 scheduled.series.new-data: always
 scheduled.series.start: always
 scheduled.series.tolerance: always
+selector.above-threshold.graders: []
 selector.above-threshold.relative: false
 selector.above-threshold.threshold: always
+selector.above-threshold.verifiers: []
 selector.advantage-variance.first-share: always
 selector.advantage-variance.last-share: always
 selector.best-and-worst.min-gap: always
+selector.best-of-group.graders: []
 selector.best-of-group.min-reward: always
 selector.best-of-group.skip-blank: false
+selector.best-of-group.verifiers: []
 selector.channel-weight.channel: always
 selector.channel-weight.selector: always
 selector.extremes.history: always
@@ -1022,6 +1029,7 @@ task.query.max-tokens: always
 task.query.sql: always
 task.query.too-long: always
 task.query.truncate: none
+task.query.whole-only: false
 task.random-calculation.decimals: always
 task.random-calculation.held-out: always
 task.random-calculation.operations: always

@@ -169,7 +169,7 @@ class JudgesIT {
             engine: {lanes: 1, rollout-lanes: 1, precision: float32}
             phases:
               - {type: reward-model, model: judge, task: %2$s, objective: {heads: 4}, steps: 3, batch-size: 8}
-              - {type: score, model: policy, task: %2$s, problems: 8}
+              - {type: score, steps: 1, model: policy, task: %2$s, problems: 8}
               - {type: active-reward-model, model: judge, objective: {heads: 4}, steps: 1, batch-size: 4, task: {sql: SELECT * FROM rollout_pairs WHERE labelled AND disagreement > 0}}
               - {type: sample, model: policy, problems: 8, allocator: 16, sampler: {settings: {max-tokens: 11}}}
               - {type: upo, model: policy, steps: 1, batch-size: 2}

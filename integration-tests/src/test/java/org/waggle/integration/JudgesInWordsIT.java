@@ -116,9 +116,9 @@ class JudgesInWordsIT {
                 rewards: {own: %s}
                 engine: {lanes: 1, rollout-lanes: 1, precision: float32}
                 phases:
-                  - {type: score, problems: 1}
+                  - {type: score, steps: 1, problems: 1}
                   - {type: sft, steps: 8, batch-size: 2, task: {path: %s, held-out: 0}, optimizer: {learning-rate: 5e-3, schedule: {warm-up: 0}}}
-                  - {type: score, problems: 1}
+                  - {type: score, steps: 1, problems: 1}
                   - {type: dpo, steps: 1, batch-size: 1}
                 """.formatted(model(), answers, judge("policy", ""), verdicts));
 

@@ -54,7 +54,7 @@ record LetterPairs(Path folder, long seed) {
 
     /** Returns a phase that scores the pairs of a task. */
     static String scoring(String name, String task, int pairs, String reward) {
-        return "{type: score, name: %s, model: policy, task: %s, problems: %d, sampler: {settings: {max-tokens: 8}}, rewards: {reward: %s}}"
+        return "{type: score, steps: 1, name: %s, model: policy, task: %s, problems: %d, sampler: {settings: {max-tokens: 8}}, rewards: {reward: %s}}"
                 .formatted(name, task, pairs, reward);
     }
 

@@ -21,10 +21,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.data.Split;
+import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.spi.Task;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.validation.RequiredColumns;
+import org.waggle.driver.recipe.ShippedRecipe;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.train.phase.PhasePlugin;
 import org.waggle.executor.prompt.task.BadRowAction;
@@ -65,6 +68,38 @@ class RolloutPairsIT {
 
     private static List<Row> asked(String sql, String... rows) {
         return spark.sql(Query.over(String.join(" UNION ALL ", rows), sql)).collectAsList();
+    }
+
+    private static List<String> taught(String phase, String sql) {
+        String yaml = """
+                {models: {policy: {type: random-llama, alphabet: a}}, task: addition, rewards: math,
+                 phases: [{%s, task: {type: query, sql: "%s", columns: {prompt: prompt, %s}}}]}
+                """.formatted(
+                phase, sql, phase.contains("sft") ? "completion: completion" : "chosen: chosen, rejected: rejected");
+        PhaseRecipe read = new RecipeReader(ShippedRecipe.REGISTRY, new ShippedRecipe("my.yaml"))
+                .read("my.yaml", yaml, List.of())
+                .lastPhase();
+        String rows = String.join(
+                " UNION ALL ",
+                row("g", 0, "a", 3),
+                row("g", 1, "cut", 2).replace("end_of_sequence", "length"),
+                row("g", 2, "b", 1));
+        return spark.sql(((Query) read.task()).over(rows, read).sql()).collectAsList().stream()
+                .map(row -> row.mkString(">"))
+                .toList();
+    }
+
+    @Test
+    void aPolicyLearnsFromNoCutCompletionUnlessTheQueryAsks() {
+        String pairs = "SELECT chosen, rejected FROM rollout_pairs";
+
+        assertThat(taught("type: sft", "SELECT completion FROM rollouts")).containsExactlyInAnyOrder("a", "b");
+        assertThat(taught("type: sft", "SELECT completion FROM rollouts WHERE stop_reason <> ''"))
+                .hasSize(3);
+        assertThat(taught("type: sft", "SELECT answer AS completion FROM rollouts"))
+                .hasSize(3);
+        assertThat(taught("type: dpo", pairs)).containsExactlyInAnyOrder("a>cut", "a>b");
+        assertThat(taught("type: reward-model", pairs)).hasSize(3);
     }
 
     private static void assertNumbers(Row pair, double agreement, double bald, double disagreement) {

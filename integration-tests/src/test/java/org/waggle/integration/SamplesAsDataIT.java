@@ -36,6 +36,7 @@ class SamplesAsDataIT {
                     task:
                       type: query
                       invalid: drop
+                      whole-only: false
                       sql: >
                         SELECT prompt, max_by(completion, reward) AS completion FROM rollouts
                         WHERE phase = (SELECT max_by(phase, step) FROM rollouts) GROUP BY prompt
@@ -83,6 +84,27 @@ class SamplesAsDataIT {
                 Waggle.spark("local[2]", "train", "--resume", whole.root().toString());
         assertThat(resumed.code()).as(resumed.err()).isZero();
         assertThat(whole.model(6)).isEqualTo(model);
+    }
+
+    @Test
+    void aQuerysRowsDecideTheLengthOfItsPhaseAlsoAfterResuming() throws IOException {
+        String open = ROUNDS.replace("steps: 2", "passes: 1")
+                .replace("GROUP BY prompt", "GROUP BY prompt ORDER BY prompt DESC LIMIT 7");
+        RunFiles run = new RunFiles(folder.resolve("counted"));
+        Waggle.Outcome outcome = train(open, run.root());
+        assertThat(outcome.code()).as(outcome.err()).isZero();
+        assertThat(run.metrics())
+                .extracting(line -> line.phase())
+                .containsExactly("sample-1", "sft-1", "sft-1", "sample-2", "sft-2", "sft-2");
+
+        byte[] model = run.model(6);
+        for (String gone : List.of("step-000005", "step-000006")) {
+            FileUtil.fullyDelete(run.root().resolve("checkpoints").resolve(gone).toFile());
+        }
+        Waggle.Outcome resumed =
+                Waggle.spark("local[2]", "train", "--resume", run.root().toString());
+        assertThat(resumed.code()).as(resumed.err()).isZero();
+        assertThat(run.model(6)).isEqualTo(model);
     }
 
     @Test

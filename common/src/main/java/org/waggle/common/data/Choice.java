@@ -46,7 +46,13 @@ public enum Choice {
     VERDICT("the verdict format of the judge in the phase's task, else of the same reward in an earlier phase or"
             + " the recipe, else FORM in 'auto FORM', else yes-no"),
     /** Minimum reward for a completion to be used for fine-tuning. */
-    MIN_REWARD("no minimum with a reward model or a grading LLM judge, else 1"),
+    MIN_REWARD("no minimum"),
+    /** The reward that a completion must exceed to be used for fine-tuning. */
+    THRESHOLD("0 if it is relative, else no bound"),
+    /** The reward channels that pass or fail a completion to imitate. */
+    VERIFIERS("unless a bound on the reward is given, the rewards that check the ground truth, and yes-no judges"),
+    /** The reward channels that compare the completions to imitate. */
+    GRADERS("unless a bound on the reward is given, the other rules and functions, except those of format and length"),
     /** Whether a reward threshold is measured from the group's mean. */
     RELATIVE_THRESHOLD("true for a threshold of 0 with a reward model or a grading LLM judge"),
     /** Weight of a KL penalty. */

@@ -76,6 +76,11 @@ public interface PhaseRecipe extends Component {
         return 0;
     }
 
+    /** Returns the fewest steps that {@link TableLength} gives it. */
+    default int minSteps() {
+        return TableLength.USUAL_STEPS;
+    }
+
     /** Returns how it handles the incomplete last batch of a pass. */
     default LastBatch lastBatch() {
         return new LastBatch.Auto();

@@ -65,7 +65,7 @@ public enum WarningKind {
     MISSING_CAPTIONS(
             "Some images have no caption, and get their folder's name as the prompt. Put each caption in a text file beside its image, or in a `metadata.jsonl`."),
     QUERY_WITHOUT_CHAT(
-            "A query over rollouts selects `prompt` without `chat`, so only the last user message of each conversation is trained on, without any images. Select `chat` too."),
+            "A query over rollouts selects `prompt` without `chat`, so only the last user message of each conversation is trained on, without any images. Select `chat` too. Of an episode, a query gives only the last turn: train on whole episodes with `raft`."),
 
     // Tables and series
     TABLE_READ_AS_FILES(

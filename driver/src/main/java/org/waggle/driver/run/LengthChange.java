@@ -59,6 +59,16 @@ record LengthChange(Storage storage, RunFolder folder) {
         }
     }
 
+    /** Refuses a recipe that was edited to end before the run's checkpoint. */
+    void requireSteps(Recipe resolved, int finished) {
+        if (finished > resolved.totalSteps()) {
+            throw RunException.input(
+                    "Cannot resume %s: its checkpoint is after step %d, its recipe has %d steps (restore the"
+                            + " run's original recipe.yaml)",
+                    Storage.shown(folder.root()), finished, resolved.totalSteps());
+        }
+    }
+
     private RunException refusal(String reason) {
         return RunException.input("Cannot change the length of %s: %s", Storage.shown(folder.root()), reason);
     }

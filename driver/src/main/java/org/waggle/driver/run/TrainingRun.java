@@ -92,6 +92,7 @@ public final class TrainingRun {
     private int begunAfter = -1;
     private RunPlacement placement;
     private Lengths lengths = Lengths.NONE;
+    private QueryCount query;
     private CodeVersion code = new CodeVersion(0, Optional.empty());
     private Recipe recipe; // Its paths, offloading and steps are resolved when the run starts.
 
@@ -105,6 +106,7 @@ public final class TrainingRun {
         this.spark = spark;
         this.recipe = recipe;
         this.placement = new RunPlacement(recipe);
+        this.query = new QueryCount(recipe, lengths);
         this.folder = folder;
         this.storage = HadoopSettings.storage(spark);
         this.console = console;
@@ -193,15 +195,17 @@ public final class TrainingRun {
     }
 
     /**
-     * Plans and trains the rest of the run. Plans again whenever a phase stops early, which renumbers the later steps.
+     * Plans and trains the rest of the run. Plans again whenever a phase stops early or a query is counted, which
+     * renumbers the later steps.
      */
     private Finished attempt(Lease lease, CheckpointStore store, Instant start, Trackers trackers) {
         while (true) {
             plan(store);
             Finished finished = attemptParts(lease, store, start, trackers);
             Lengths after = Lengths.of(store);
-            if (after.stopped().equals(lengths.stopped())
-                    || newest(store) == after.resolve(recipe).totalSteps()) {
+            if (query.counted().isEmpty()
+                    && (after.stopped().equals(lengths.stopped())
+                            || newest(store) == after.resolve(recipe).totalSteps())) {
                 return finished;
             }
         }
@@ -209,7 +213,8 @@ public final class TrainingRun {
 
     private void plan(CheckpointStore store) {
         Recipe given = placement.recipe();
-        lengths = RowCounts.of(spark, given, folder, Lengths.ofIntact(store), console);
+        lengths = RowCounts.of(spark, given, folder, query.counted().orElseGet(() -> Lengths.ofIntact(store)), console);
+        query = new QueryCount(given, lengths);
         recipe = lengths.resolve(given);
         LatestAttempt.record(storage, folder, RunState.RUNNING, recipe.totalSteps(), "");
         if (begunAfter < 0) {
@@ -243,7 +248,7 @@ public final class TrainingRun {
             Manifest manifest = store.latestIntact(damage -> console.warn(WarningKind.DAMAGED_CHECKPOINT.of(damage)))
                     .orElse(null);
             int finished = manifest == null ? 0 : manifest.step();
-            requireSteps(finished);
+            new LengthChange(storage, folder).requireSteps(recipe, finished);
             console.deleteAfter(finished);
             begunAfter = begunAfter < 0 ? finished : begunAfter;
             new StartupSummary(spark, recipe, folder, storage, console)
@@ -258,6 +263,9 @@ public final class TrainingRun {
             new CodeHistory(storage, folder, console).begin(finished, recipe);
             List<MetricsLine> lines = train(
                     session, checkpoints, lease, StartingPoint.of(part, manifest, session, checkpoints), trackers);
+            if (query.counted().isPresent()) {
+                return new Finished("", lines);
+            }
             MissingUpdates.of(part.recipe().phases(), lines).forEach(warning -> console.record(warning, 0));
             // A note, since a warning that depends on timing would make strict runs fail at random.
             TransferShare.of(lines)
@@ -320,15 +328,6 @@ public final class TrainingRun {
         }
     }
 
-    private void requireSteps(int finished) {
-        if (finished > recipe.totalSteps()) {
-            throw RunException.input(
-                    "Cannot resume %s: its checkpoint is after step %d, its recipe has %d steps (restore the"
-                            + " run's original recipe.yaml)",
-                    Storage.shown(folder.root()), finished, recipe.totalSteps());
-        }
-    }
-
     private List<MetricsLine> train(
             Session session, RunCheckpoints checkpoints, Lease lease, StartingPoint start, Trackers trackers) {
         int finished = start.finished();
@@ -362,14 +361,15 @@ public final class TrainingRun {
                 tasks.deleteStaleSnapshots(schedule.phasesAfter(finished), lengths);
                 Phases phases = session.phases(tasks, store, exchange, start.states());
                 TrainingLoop loop = new TrainingLoop(phases, new Learner(session.context(), session.update()), journal);
-                failure.guard(lease, journal, () -> run(loop, start, schedule, journal));
+                failure.guard(lease, journal, () -> run(loop, start, schedule, journal, tasks));
             }
             return journal.lines();
         }
     }
 
-    private void run(TrainingLoop loop, StartingPoint start, Schedule schedule, RunJournal journal) {
-        List<Step> steps = schedule.between(start.finished(), start.part().to());
+    private void run(TrainingLoop loop, StartingPoint start, Schedule schedule, RunJournal journal, PhaseTasks tasks) {
+        int last = query.lastKnown(start.part().to());
+        List<Step> steps = schedule.between(start.finished(), last);
         steps.stream().findFirst().ifPresent(first -> journal.start(first, start.policies()));
         listener.start(schedule, start.ended());
         start.unevaluated().ifPresent(checkpoint -> {
@@ -389,6 +389,9 @@ public final class TrainingRun {
                             }
                         })
                         .iterator());
-        finishedEarly = journal.isFinished();
+        finishedEarly = journal.isFinished() || last < start.part().to();
+        if (finishedEarly && !journal.isFinished()) {
+            query.count(tasks).ifPresent(console::info);
+        }
     }
 }

@@ -29,7 +29,6 @@ import org.waggle.driver.train.phase.Reinforcement;
 import org.waggle.executor.learn.advantage.GeneralizedAdvantage;
 import org.waggle.executor.learn.objective.ActorCritic;
 import org.waggle.executor.learn.objective.ClippedRatio;
-import org.waggle.executor.learn.selector.AboveThreshold;
 import org.waggle.executor.learn.selector.BestOfGroup;
 import org.waggle.executor.prompt.task.Dataset;
 import org.waggle.executor.score.reward.judge.VerdictForm;
@@ -86,28 +85,6 @@ class MethodDefaultsTest {
                         .optimizer()
                         .learningRate())
                 .isEqualTo(3e-6);
-    }
-
-    @Test
-    void raftHasAMinimumOnlyWhereARewardMeansCorrect() {
-        assertThat(List.of(
-                        last("raft"),
-                        last("raft", JUDGE),
-                        last("raft", MODEL),
-                        last("raft", JUDGE, "rewards.self.verdict=grade")))
-                .extracting(phase -> ((BestOfGroup) ((Reinforcement) phase).selector()).minReward())
-                .containsExactly(1.0, 1.0, -1e300, -1e300);
-    }
-
-    @Test
-    void raftPlusPlusKeepsTheCompletionsAboveTheirGroupsMeanUnderARewardModel() {
-        assertThat(List.of(
-                        last("raft-plus-plus"),
-                        last("raft-plus-plus", MODEL),
-                        last("{type: raft-plus-plus, selector: {threshold: 2}}", MODEL)))
-                .extracting(phase -> ((Reinforcement) phase).selector())
-                .containsExactly(
-                        new AboveThreshold(0, false), new AboveThreshold(0, true), new AboveThreshold(2, false));
     }
 
     @Test
@@ -179,7 +156,8 @@ class MethodDefaultsTest {
 
     @Test
     void aPartEndsBeforeEachPhaseThatItsModelJudges() {
-        Recipe recipe = read("sft, {type: rounds, times: 2, phases: [sample, self-rewarding]}", JUDGE);
+        Recipe recipe =
+                read("sft, {type: rounds, times: 2, phases: [sample, {type: self-rewarding, steps: 9}]}", JUDGE);
         assertThat(recipe.parts())
                 .extracting(part -> part.phases().get(0).name())
                 .containsExactly("sft", "sample-1", "sample-2");
@@ -223,7 +201,9 @@ class MethodDefaultsTest {
         Recipe resumed = new RecipeReader(ShippedRecipe.REGISTRY).read("recipe.yaml", stored, List.of());
         assertThat(List.of(recipe, resumed))
                 .extracting(each -> ((Reinforcement) each.phases().get(0)).selector())
-                .containsExactly(new BestOfGroup(-1e300, true), new BestOfGroup(-1e300, false));
+                .containsExactly(
+                        new BestOfGroup(-1e300, true, List.of(), List.of()),
+                        new BestOfGroup(-1e300, false, List.of(), List.of()));
     }
 
     @Test

@@ -56,8 +56,11 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
             case MICRO_BATCH -> Optional.of(plain(cluster().hasGpus() ? 8192 : 1024, key));
             case VERDICT ->
                 Optional.of(training.verdict().orElse(plain(training.argument().orElse("yes-no"), key)));
-            case MIN_REWARD -> Optional.of(plain(training.minReward(), key));
-            case RELATIVE_THRESHOLD -> Optional.of(plain(training.relativeThreshold(), key));
+            case MIN_REWARD -> Optional.of(plain(ImitationChoices.NO_BOUND, key));
+            case THRESHOLD -> Optional.of(plain(new ImitationChoices(training).threshold(), key));
+            case VERIFIERS -> Optional.of(texts(new ImitationChoices(training).verifiers(), key));
+            case GRADERS -> Optional.of(texts(new ImitationChoices(training).graders(), key));
+            case RELATIVE_THRESHOLD -> Optional.of(plain(new ImitationChoices(training).isRelative(), key));
             case KL_COEFFICIENT -> Optional.of(plain(training.klCoefficient(), key));
             case VALUE_LEARNING_RATE -> Optional.of(plain(training.valueLearningRate(), key));
             case REFERENCE -> Optional.of(plain(training.reference(), key));
@@ -101,9 +104,14 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
         return at(key.path().replaceFirst("adapter\\.targets$", "path"))
                 .map(context::checkpoint)
                 .map(model -> model.loraTargets().apply(selection))
-                .map(names ->
-                        names.stream().<YamlNode>map(name -> text(name, key)).toList())
-                .map(names -> new YamlNode.Items(new ArrayList<>(names), location(key)));
+                .map(names -> texts(names, key));
+    }
+
+    private static YamlNode texts(List<String> names, Undecided key) {
+        return new YamlNode.Items(
+                new ArrayList<>(
+                        names.stream().<YamlNode>map(name -> text(name, key)).toList()),
+                location(key));
     }
 
     private YamlNode weights(Undecided key) {

@@ -3,6 +3,7 @@ package org.waggle.common.recipe.resolve;
 import java.util.Optional;
 import org.waggle.common.message.Term;
 import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.common.recipe.TableLength;
 import org.waggle.common.recipe.yaml.RecordReader;
 import org.waggle.common.recipe.yaml.ScalarReader;
 import org.waggle.common.recipe.yaml.YamlNode;
@@ -40,9 +41,15 @@ record ImpliedDefaults(AutoValues recipe, SettingOverrides settings) {
     }
 
     private void adjust(YamlNode phase) {
+        boolean isOpen = YamlPath.text(phase, "steps").equals(String.valueOf(PhaseRecipe.BY_PASSES));
         if (isPositive(phase, "passes")) {
             replaceDefault(phase, "steps", String.valueOf(PhaseRecipe.BY_PASSES));
-        } else if (YamlPath.text(phase, "steps").equals(String.valueOf(PhaseRecipe.BY_PASSES))) {
+        } else if (isOpen && onlyScores(phase)) {
+            replaceDefault(phase, "passes", "1");
+        } else if (isOpen && recipe.dataContext().generatesImages()) {
+            // A diffusion model learns from a few images for hundreds of passes.
+            replaceDefault(phase, "min-steps", String.valueOf(TableLength.USUAL_STEPS));
+        } else if (isOpen) {
             // The phase may have 10 steps or 100,000, and needs evaluations to choose its best checkpoint from.
             replaceDefault(phase, "evaluate-every", "0.1");
         }
@@ -58,6 +65,10 @@ record ImpliedDefaults(AutoValues recipe, SettingOverrides settings) {
                 .isPresent()) {
             replaceDefault(phase, WARM_UP, "0");
         }
+    }
+
+    static boolean onlyScores(YamlNode phase) {
+        return YamlPath.text(phase, "completions").equals("given");
     }
 
     private boolean isTuned() {

@@ -4,6 +4,8 @@ import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.waggle.common.data.Choice;
@@ -129,36 +131,25 @@ record TrainingChoices(AutoValues recipe, Undecided key) {
     }
 
     /**
-     * Leaves the steps open if the phase's rows decide them. They do not for a diffusion model, which learns from a few
-     * images for hundreds of passes, or in an exchange, which decides how many problems a node takes.
+     * Leaves the steps open if the phase's rows decide them. They do not in an exchange, which decides how many
+     * problems a node takes, nor in RL on a query or of a diffusion model. Endless rows are scored for one step.
      */
     int steps() {
         String task = isType(phase() + ".task", "recipe") ? "task" : phase() + ".task";
-        boolean followsTable = (isType(task, "dataset") || isType(task, "table"))
+        boolean isScored = ImpliedDefaults.onlyScores(key.record());
+        boolean isRl = isType(phase(), "rl") && !isScored;
+        boolean followsTable = (isType(task, "dataset") || isType(task, "table") || (isType(task, "query") && !isRl))
                 && isType("exchange", "none")
-                && !recipe.dataContext().generatesImages();
+                && !(isRl && recipe.dataContext().generatesImages());
         boolean hasPasses = ImpliedDefaults.isPositive(key.record(), "passes");
-        return followsTable || hasPasses ? PhaseRecipe.BY_PASSES : TableLength.USUAL_STEPS;
+        return followsTable || hasPasses ? PhaseRecipe.BY_PASSES : isScored ? 1 : TableLength.USUAL_STEPS;
     }
 
     String klCoefficient() {
-        boolean isLearned = rewardKinds().anyMatch(Reward.Kind::isLearned);
+        boolean isLearned =
+                rewards().values().stream().anyMatch(reward -> reward.kind().isLearned());
         boolean isExempt = isType(phase() + ".selector", "none") || isType(phase() + ".reference", "none");
         return isLearned && !isExempt && !hasKlInReward() ? "0.05" : "0";
-    }
-
-    String minReward() {
-        return rewardKinds().anyMatch(Reward.Kind::isScore) ? "-1e300" : "1";
-    }
-
-    /**
-     * Returns whether a reward threshold is measured from the group's mean. It is if the threshold is 0 and some reward
-     * gives graded scores rather than pass or fail. A nonzero threshold is assumed to be on the reward's own scale.
-     */
-    String relativeThreshold() {
-        boolean isZero = key.record().values().get("threshold") instanceof YamlNode.Scalar value
-                && value.text().equals("0");
-        return String.valueOf(isZero && rewardKinds().anyMatch(Reward.Kind::isScore));
     }
 
     /**
@@ -176,14 +167,23 @@ record TrainingChoices(AutoValues recipe, Undecided key) {
                 .findFirst();
     }
 
-    /** Returns the kinds of the rewards that the phase optimizes. */
-    private Stream<Reward.Kind> rewardKinds() {
-        String rewards = recipe.names(phase() + ".rewards").isEmpty() ? "rewards" : phase() + ".rewards";
-        Optional<Composer> composer = read(Composer.class, phase() + ".composer");
-        return recipe.names(rewards).stream()
-                .filter(channel -> composer.isEmpty() || composer.get().uses(channel))
-                .flatMap(channel -> read(Reward.class, rewards + "." + channel).stream())
-                .map(Reward::kind);
+    /** Returns the rewards that the phase optimizes, by channel. */
+    SortedMap<String, Reward> rewards() {
+        SortedMap<String, Reward> used = new TreeMap<>();
+        for (String channel : recipe.names(rewardsPath())) {
+            if (composer().stream().allMatch(composer -> composer.uses(channel))) {
+                read(Reward.class, rewardsPath() + "." + channel).ifPresent(reward -> used.put(channel, reward));
+            }
+        }
+        return used;
+    }
+
+    String rewardsPath() {
+        return recipe.names(phase() + ".rewards").isEmpty() ? "rewards" : phase() + ".rewards";
+    }
+
+    Optional<Composer> composer() {
+        return read(Composer.class, phase() + ".composer");
     }
 
     /** Returns the recipe paths of the earlier phases, latest first. */
@@ -192,7 +192,7 @@ record TrainingChoices(AutoValues recipe, Undecided key) {
         return Stream.iterate(index - 1, i -> i >= 0, i -> i - 1).map(i -> "phases[" + i + "]");
     }
 
-    private boolean isType(String component, String type) {
+    boolean isType(String component, String type) {
         return recipe.at(component + ".type").filter(type::equals).isPresent();
     }
 

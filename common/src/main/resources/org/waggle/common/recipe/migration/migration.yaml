@@ -39,6 +39,11 @@ old-values:
   reward.trl.messages: text
   reward.verdict.unfinished-reasoning: score
   sampler.self-evaluation-examples.min-tie-reward: -1e300
+  selector.above-threshold.graders: []
+  selector.above-threshold.verifiers: []
+  selector.best-of-group.graders: []
+  selector.best-of-group.verifiers: []
+  task.query.whole-only: false
   tracker.tensorboard.samples: true
   validation.before-training: never
 

@@ -44,7 +44,7 @@ public final class RowCounts {
         Lengths lengths = known;
         for (Recipe part : recipe.parts()) {
             for (PhaseRecipe phase : part.phases()) {
-                if (areNeeded(recipe, phase)) {
+                if (areNeeded(recipe, phase) && !known.awaitsQuery(phase)) {
                     Long stored = known.rows().get(phase.name());
                     long rows = stored == null
                             ? count(phase, tasks(spark, recipe, part, phase, folder, log.progressOnly()))
@@ -63,6 +63,9 @@ public final class RowCounts {
     public static Optional<String> check(Recipe recipe, PhaseRecipe phase, Task task, RowSample sample) {
         // The datasets that nodes have of their own are read only by a run.
         boolean isUnread = !phase.hasOwnTask() && DerivedTask.source(task) instanceof RowTask;
+        if (Lengths.NONE.awaitsQuery(phase)) {
+            return line(phase, Lengths.NONE);
+        }
         if (!areNeeded(recipe, phase) || isUnread) {
             return Optional.empty();
         }
@@ -134,6 +137,10 @@ public final class RowCounts {
 
     /** Describes the length of a phase as its recipe gives it; empty if its rows were not counted. */
     public static Optional<String> line(PhaseRecipe phase, Lengths lengths) {
+        if (lengths.awaitsQuery(phase)) {
+            return Optional.of("length of %s: follows the rows of its query, which are counted when it begins"
+                    .formatted(phase.name()));
+        }
         Passes passes = lengths.passes(phase);
         if (passes.rows() == Passes.ENDLESS) {
             return Optional.empty();

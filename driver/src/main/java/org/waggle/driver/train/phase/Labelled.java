@@ -42,6 +42,7 @@ public record Labelled(
         String model,
         int steps,
         double passes,
+        int minSteps,
         LastBatch lastBatch,
 
         @Default("32") @Doc("Batch size: completions per step.")
@@ -65,7 +66,7 @@ public record Labelled(
         Task task)
         implements TextPhase {
     public Labelled {
-        TextPhase.check(steps, batchSize, passes);
+        TextPhase.check(steps, batchSize, passes, minSteps);
     }
 
     @Override

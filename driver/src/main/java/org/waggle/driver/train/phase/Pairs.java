@@ -28,6 +28,7 @@ public record Pairs(
         String model,
         int steps,
         double passes,
+        int minSteps,
         LastBatch lastBatch,
 
         @Default("32") @Doc("Batch size: preference pairs per step.")
@@ -48,7 +49,7 @@ public record Pairs(
         Task task)
         implements TextPhase {
     public Pairs {
-        TextPhase.check(steps, batchSize, passes);
+        TextPhase.check(steps, batchSize, passes, minSteps);
     }
 
     @Override

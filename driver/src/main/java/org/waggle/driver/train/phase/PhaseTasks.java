@@ -8,6 +8,7 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.data.Records;
+import org.waggle.common.data.Split;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
@@ -58,9 +59,14 @@ public record PhaseTasks(
         if (!phase.hasOwnTask()) {
             return judged.with(Datasets.forPhase(judged.recipe(), phase));
         }
-        Task task = opened(phase);
+        Task task = opened(phase, log);
         PhaseExamples.show(context, phase, task, log);
         return judged.with(Datasets.forPhase(task, phase));
+    }
+
+    /** Returns the number of training rows of a phase that has its own task. They are reported when it begins. */
+    public long rows(PhaseRecipe phase) {
+        return Datasets.forPhase(opened(phase, log.progressOnly()), phase).size(Split.TRAIN);
     }
 
     /** Returns a phase's rewards from the context's recipe, the only copy in which they are bound to their tables. */
@@ -72,9 +78,9 @@ public record PhaseTasks(
                 .rewards();
     }
 
-    private Task opened(PhaseRecipe phase) {
+    private Task opened(PhaseRecipe phase, Log ofRows) {
         if (!(DerivedTask.source(phase.task()) instanceof Query query)) {
-            return opened(phase, phase.task());
+            return opened(phase, phase.task(), ofRows);
         }
         String rollouts = new RolloutTable(storage, folder.rollouts()).queryAsStored();
         try {
@@ -84,7 +90,8 @@ public record PhaseTasks(
                             phase,
                             DerivedTask.withSource(
                                     phase.task(),
-                                    withImages(withChat(phase, query, rollouts).over(rollouts))));
+                                    withImages(withChat(phase, query, rollouts).over(rollouts, phase))),
+                            ofRows);
         } catch (RunException e) {
             throw new RunException(
                     e.kind(),
@@ -132,7 +139,7 @@ public record PhaseTasks(
         return new RecordedTask(samples);
     }
 
-    private Task opened(PhaseRecipe phase, Task task) {
+    private Task opened(PhaseRecipe phase, Task task, Log ofRows) {
         return validated(
                 context.recipe(),
                 phase,
@@ -142,7 +149,7 @@ public record PhaseTasks(
                         context.specs().get(0),
                         RequiredColumns.of(context.recipe(), phase),
                         folder.dataOfPhase(phase.name()),
-                        log));
+                        ofRows));
     }
 
     /** Returns a phase's opened task, or throws a {@link RunException} if the phase cannot train on it. */

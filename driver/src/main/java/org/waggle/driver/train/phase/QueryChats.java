@@ -2,8 +2,10 @@ package org.waggle.driver.train.phase;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
@@ -18,7 +20,7 @@ import org.waggle.executor.prompt.task.DerivedTask;
 import org.waggle.executor.prompt.task.Query;
 import org.waggle.executor.prompt.task.RowTask;
 
-/** Finds queries over rollouts that would train on a conversation's last message in place of the conversation. */
+/** Finds queries over rollouts that would train on the end of a conversation or an episode in place of the whole. */
 public final class QueryChats {
     private static final int PROBED = 64;
 
@@ -30,13 +32,23 @@ public final class QueryChats {
     /** Returns the warnings that can be given before any rollout exists. The recipe's task must be open. */
     public static List<Warning> warnings(Recipe opened) {
         return opened.phases().stream()
-                .dropWhile(phase -> phase.sampling().isEmpty() || phase.hasOwnTask())
-                .filter(phase -> DerivedTask.source(phase.task()) instanceof Query query
-                        && query.columns().containsKey(RowTask.PROMPT)
-                        && !MAY_KEEP.matcher(query.sql()).find()
-                        && hasConversations(opened))
-                .map(QueryChats::warning)
+                .dropWhile(phase -> phase.sampling().isEmpty() || (phase.hasOwnTask() && !opened.hasEnvironment()))
+                .flatMap(phase -> DerivedTask.source(phase.task()) instanceof Query query
+                        ? warning(opened, phase, query).stream()
+                        : Stream.empty())
                 .toList();
+    }
+
+    private static Optional<Warning> warning(Recipe opened, PhaseRecipe phase, Query query) {
+        if (opened.hasEnvironment() && opened.episodes().maxTurns() > 1 && query.imitatesIn(phase)) {
+            return Optional.of(WarningKind.QUERY_WITHOUT_CHAT.of(
+                    "the query of phase %s gives only the last turn of each episode, so the policy would learn to answer without its earlier turns and tool calls; train on whole episodes with the method raft instead"
+                            .formatted(phase.name())));
+        }
+        boolean losesChat = query.columns().containsKey(RowTask.PROMPT)
+                && !MAY_KEEP.matcher(query.sql()).find()
+                && hasConversations(opened);
+        return losesChat ? Optional.of(warning(phase)) : Optional.empty();
     }
 
     static Warning warning(PhaseRecipe phase) {

@@ -54,6 +54,7 @@ import org.waggle.driver.train.stage.SampleStore;
 import org.waggle.executor.call.guard.Guarded;
 import org.waggle.executor.learn.advantage.NormalizeThenSum;
 import org.waggle.executor.learn.objective.UnpairedObjective;
+import org.waggle.executor.learn.selector.Imitation;
 import org.waggle.executor.learn.selector.None;
 import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.policy.TokenizerCache;
@@ -307,6 +308,13 @@ public record Reinforcement(
                 : composer.objection(recipe.rewards().keySet());
         if (!error.isEmpty()) {
             found.add(invalid("composer", "%s", error));
+        }
+        if (selector instanceof Imitation imitation
+                && !imitation.namesOnly(recipe.rewards().keySet())) {
+            found.add(invalid(
+                    "selector",
+                    "its verifiers or graders (must be among %s)",
+                    recipe.rewards().keySet()));
         }
         if (divergence().isPresent() && !(correction instanceof CorrectionRecipe.None)) {
             found.add(invalid("correction", "it weights advantages (must be none: a divergence has none)"));

@@ -29,6 +29,7 @@ public record Supervised(
         String model,
         int steps,
         double passes,
+        int minSteps,
         LastBatch lastBatch,
 
         @Default("32") @Doc("Batch size: examples per step.")
@@ -45,7 +46,7 @@ public record Supervised(
         Task task)
         implements TextPhase {
     public Supervised {
-        TextPhase.check(steps, batchSize, passes);
+        TextPhase.check(steps, batchSize, passes, minSteps);
     }
 
     @Override

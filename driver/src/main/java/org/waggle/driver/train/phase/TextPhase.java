@@ -2,6 +2,8 @@ package org.waggle.driver.train.phase;
 
 import java.util.List;
 import java.util.Set;
+import org.waggle.common.data.Default;
+import org.waggle.common.data.Doc;
 import org.waggle.common.data.GroupId;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
@@ -22,6 +24,11 @@ import org.waggle.executor.model.policy.TokenizerCache;
 public interface TextPhase extends Phase {
     /** Returns the number of examples or preference pairs per step. */
     int batchSize();
+
+    @Override
+    @Default("10")
+    @Doc("Fewest steps if the length follows the table. The default is 200 for a diffusion model.")
+    int minSteps();
 
     /**
      * Returns the converter from the task's examples to training items.
@@ -73,7 +80,8 @@ public interface TextPhase extends Phase {
     }
 
     /** Validates the ranges of the settings that all offline phases share. */
-    static void check(int steps, int batchSize, double passes) {
+    static void check(int steps, int batchSize, double passes, int minSteps) {
+        Check.that(minSteps >= 1, "min-steps", minSteps, "must be >= 1");
         Phase.check(steps, passes);
         Check.that(batchSize >= 1, "batch-size", batchSize, "must be >= 1");
     }

@@ -13,6 +13,8 @@ import org.waggle.common.recipe.Passes;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.TableLength;
+import org.waggle.executor.prompt.task.DerivedTask;
+import org.waggle.executor.prompt.task.Query;
 
 /**
  * The row counts and early stops that, with the recipe, determine the length of a run's phases. Every checkpoint stores
@@ -102,8 +104,22 @@ public record Lengths(Map<String, Long> rows, Map<String, Long> stopped) {
         return steps == phase.steps() ? phase : (PhaseRecipe) Records.with((Record) phase, "steps", steps);
     }
 
-    /** Returns the steps of a phase; {@link PhaseRecipe#BY_PASSES} if its rows are still to be counted. */
+    /** Returns whether a phase's length follows the rows of a query, which are counted only when the phase begins. */
+    public boolean awaitsQuery(PhaseRecipe phase) {
+        return phase.steps() == PhaseRecipe.BY_PASSES
+                && DerivedTask.source(phase.task()) instanceof Query
+                && !phase.replays()
+                && !rows.containsKey(phase.name());
+    }
+
+    /**
+     * Returns the steps of a phase; {@link PhaseRecipe#BY_PASSES} if its rows are still to be counted. The usual number
+     * stands in for a phase that {@link #awaitsQuery}, so that the run can be planned up to it.
+     */
     public long steps(PhaseRecipe phase) {
+        if (awaitsQuery(phase)) {
+            return TableLength.USUAL_STEPS;
+        }
         boolean isDerived = phase.steps() == PhaseRecipe.BY_PASSES && rows.containsKey(phase.name());
         return stopped.getOrDefault(
                 phase.name(), (long) (isDerived ? Recipe.limitedSteps(derived(phase)) : phase.steps()));

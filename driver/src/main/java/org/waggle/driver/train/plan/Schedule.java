@@ -58,6 +58,15 @@ public final class Schedule {
                 .toList();
     }
 
+    /** Returns the number of steps before a phase, which must have steps. */
+    public int before(PhaseRecipe phase) {
+        return spans.stream()
+                .filter(span -> span.phase().name().equals(phase.name()))
+                .mapToInt(span -> Recipe.limitedSteps(span.before()))
+                .findFirst()
+                .orElseThrow();
+    }
+
     /** Returns a view of steps {@code finished + 1} through {@code last}, inclusive. */
     public List<Step> between(int finished, int last) {
         Objects.checkFromToIndex(finished, last, size);

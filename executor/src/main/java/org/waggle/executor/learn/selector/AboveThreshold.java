@@ -9,28 +9,32 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.data.GroupSummary;
 import org.waggle.common.data.Pick;
 import org.waggle.common.failure.Check;
-import org.waggle.common.spi.GroupSelector;
 
 /** Every completion whose reward is greater than a threshold. Paper: the filter of ReST (arXiv:2308.08998). */
 @Doc("Trains on the completions whose reward is greater than a threshold.")
 public record AboveThreshold(
-        @Default("0") @Doc("Exclusive lower bound on the reward.")
+        @Default("0") @Auto(Choice.THRESHOLD) @Doc("Exclusive lower bound on the composed reward.")
         double threshold,
 
         @Default("false")
         @Auto(Choice.RELATIVE_THRESHOLD)
         @Doc(
                 "If true, the bound applies to the reward minus its group's mean, since a reward model's scores have no natural zero.")
-        boolean relative)
-        implements GroupSelector {
+        boolean relative,
+
+        List<String> verifiers,
+        List<String> graders)
+        implements Imitation {
     public AboveThreshold {
+        verifiers = List.copyOf(verifiers);
+        graders = List.copyOf(graders);
         Check.that(Double.isFinite(threshold), "threshold", threshold, "must be finite");
     }
 
     @Override
     public List<Pick> select(GroupSummary group) {
         double origin = relative ? Arrays.stream(group.rewards()).average().orElse(0) : 0;
-        return group.samples().stream()
+        return fit(group)
                 .filter(sample -> sample.reward() > origin + threshold)
                 .map(sample -> Pick.of(group.id(), sample.sample()))
                 .toList();

@@ -43,15 +43,19 @@ class SelectorsTest {
 
     @Test
     void theBestOfAGroupIsTheFirstOfEquals() {
-        assertThat(selected(new BestOfGroup(0, false), 0.2, 0.9, 0.9, 0.1)).containsExactly(1);
-        assertThat(selected(new BestOfGroup(-10, false), -1, -2)).containsExactly(0);
+        assertThat(selected(new BestOfGroup(0, false, List.of(), List.of()), 0.2, 0.9, 0.9, 0.1))
+                .containsExactly(1);
+        assertThat(selected(new BestOfGroup(-10, false, List.of(), List.of()), -1, -2))
+                .containsExactly(0);
     }
 
     @Test
     void aGroupWhoseBestIsTooBadIsSkipped() {
-        assertThat(selected(new BestOfGroup(1, false), 0.2, 0.9)).isEmpty();
-        assertThat(selected(new BestOfGroup(1, false), 0.2, 1)).containsExactly(1);
-        assertThat(selected(new BestOfGroup(0, false))).isEmpty();
+        assertThat(selected(new BestOfGroup(1, false, List.of(), List.of()), 0.2, 0.9))
+                .isEmpty();
+        assertThat(selected(new BestOfGroup(1, false, List.of(), List.of()), 0.2, 1))
+                .containsExactly(1);
+        assertThat(selected(new BestOfGroup(0, false, List.of(), List.of()))).isEmpty();
     }
 
     @Test
@@ -74,32 +78,41 @@ class SelectorsTest {
 
     @Test
     void theThresholdItselfIsNotAboveIt() {
-        assertThat(selected(new AboveThreshold(0, true), -4, -1, -5, -2)).containsExactly(1, 3);
-        assertThat(selected(new AboveThreshold(0.5, false), 0.5, 0.6, 0.4, 1)).containsExactly(1, 3);
+        assertThat(selected(new AboveThreshold(0, true, List.of(), List.of()), -4, -1, -5, -2))
+                .containsExactly(1, 3);
+        assertThat(selected(new AboveThreshold(0.5, false, List.of(), List.of()), 0.5, 0.6, 0.4, 1))
+                .containsExactly(1, 3);
     }
 
     @Test
     void everyGroupOfABatchIsLookedAt() {
-        List<Pick> picks = new BestOfGroup(0, false)
+        List<Pick> picks = new BestOfGroup(0, false, List.of(), List.of())
                 .select(List.of(Examples.summary(0, 1), Examples.summary(1, 0)), Examples.CONTEXT);
         assertThat(picks).extracting(pick -> pick.samples()[0]).containsExactly(1, 0);
     }
 
     @Test
     void limitsMustBeFinite() {
-        assertThatThrownBy(() -> new BestOfGroup(Double.NaN, false))
+        assertThatThrownBy(() -> new BestOfGroup(Double.NaN, false, List.of(), List.of()))
                 .hasMessage(
                         "Invalid min-reward: NaN (must be finite; anything below the lowest reward skips no group)");
-        assertThatThrownBy(() -> new AboveThreshold(Double.NaN, false))
+        assertThatThrownBy(() -> new AboveThreshold(Double.NaN, false, List.of(), List.of()))
                 .hasMessage("Invalid threshold: NaN (must be finite)");
     }
 
     @Test
     void blankCompletionsCanBeSkipped() {
-        assertThat(new BestOfGroup(0, true).select(tied("", " \n"))).isEmpty();
-        assertThat(new BestOfGroup(0, true).select(tied("", "a")).get(0).samples())
+        assertThat(new BestOfGroup(0, true, List.of(), List.of()).select(tied("", " \n")))
+                .isEmpty();
+        assertThat(new BestOfGroup(0, true, List.of(), List.of())
+                        .select(tied("", "a"))
+                        .get(0)
+                        .samples())
                 .containsExactly(1);
-        assertThat(new BestOfGroup(0, false).select(tied("", "a")).get(0).samples())
+        assertThat(new BestOfGroup(0, false, List.of(), List.of())
+                        .select(tied("", "a"))
+                        .get(0)
+                        .samples())
                 .containsExactly(0);
     }
 

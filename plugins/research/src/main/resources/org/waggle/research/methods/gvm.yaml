@@ -8,5 +8,5 @@ keys:
   allocator: gradient-variance
   mini-batches: 4
   advantage: none
-  selector: {type: above-threshold, threshold: 0}
+  selector: {type: above-threshold, threshold: auto}
   objective: {type: raft-plus-plus}

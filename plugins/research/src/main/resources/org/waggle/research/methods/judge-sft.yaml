@@ -10,6 +10,8 @@ keys:
     type: query
     columns: {prompt: prompt, completion: completion}
     max-tokens: 4096
+    # It trains on the critiques, whatever became of the replies that they judge.
+    whole-only: false
     # A judge gets one message: the images of the judged conversation, if it sees them, and then its prompt.
     sql: |-
       SELECT critique.prompt, critique.completion,

@@ -5,7 +5,6 @@ paper: Temporal Self-Rewarding Language Models, arXiv:2508.06026
 status: experimental
 keys:
   type: rl
-  steps: 1
   problems: 256
   completions: given
   advantage: none

@@ -44,7 +44,7 @@ class GroupSelectorsTest {
 
     @Test
     void aChannelWeighsWhatIsPicked() {
-        List<Pick> picks = new ChannelWeight(Examples.CHANNEL, new AboveThreshold(0.5, false))
+        List<Pick> picks = new ChannelWeight(Examples.CHANNEL, new AboveThreshold(0.5, false, List.of(), List.of()))
                 .select(List.of(Examples.summary(0.5, 3, 0.75)), Examples.CONTEXT);
         assertThat(picks).extracting(Pick::weight).containsExactly(3.0, 0.75);
         // A pair by the mean of both.

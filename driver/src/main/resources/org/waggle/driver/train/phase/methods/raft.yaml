@@ -1,6 +1,6 @@
 about: >-
-  Reward-ranked fine-tuning (RAFT), or rejection sampling fine-tuning. Trains on the best completion per prompt. Its
-  reward must be at least 1, unless it comes from a reward model or a grading LLM judge.
+  Reward-ranked fine-tuning (RAFT), or rejection sampling fine-tuning. Trains on the best completion per prompt.
+  With a verifier, it must be correct.
 paper: RAFT, arXiv:2304.06767
 status: recommended
 keys:

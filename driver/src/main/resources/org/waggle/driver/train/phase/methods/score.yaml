@@ -4,7 +4,6 @@ about: >-
 paper: Skywork-Reward-V2, arXiv:2507.01352
 keys:
   type: rl
-  steps: 1
   problems: 256
   completions: given
   advantage: none
