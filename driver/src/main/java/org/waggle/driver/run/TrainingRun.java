@@ -92,6 +92,7 @@ public final class TrainingRun {
     private int begunAfter = -1;
     private RunPlacement placement;
     private Lengths lengths = Lengths.NONE;
+    private QueryCount query;
     private CodeVersion code = new CodeVersion(0, Optional.empty());
     private Recipe recipe; // Its paths, offloading and steps are resolved when the run starts.
 
@@ -105,6 +106,7 @@ public final class TrainingRun {
         this.spark = spark;
         this.recipe = recipe;
         this.placement = new RunPlacement(recipe);
+        this.query = new QueryCount(recipe, lengths);
         this.folder = folder;
         this.storage = HadoopSettings.storage(spark);
         this.console = console;
@@ -189,15 +191,17 @@ public final class TrainingRun {
     }
 
     /**
-     * Plans and trains the rest of the run. Plans again whenever a phase stops early, which renumbers the later steps.
+     * Plans and trains the rest of the run. Plans again whenever a phase stops early or a query is counted, which
+     * renumbers the later steps.
      */
     private Finished attempt(Lease lease, CheckpointStore store, Instant start, Trackers trackers) {
         while (true) {
             plan(store);
             Finished finished = attemptParts(lease, store, start, trackers);
             Lengths after = Lengths.of(store);
-            if (after.stopped().equals(lengths.stopped())
-                    || newest(store) == after.resolve(recipe).totalSteps()) {
+            if (query.counted().isEmpty()
+                    && (after.stopped().equals(lengths.stopped())
+                            || newest(store) == after.resolve(recipe).totalSteps())) {
                 return finished;
             }
         }
@@ -205,7 +209,8 @@ public final class TrainingRun {
 
     private void plan(CheckpointStore store) {
         Recipe given = placement.recipe();
-        lengths = RowCounts.of(spark, given, folder, Lengths.ofIntact(store), console);
+        lengths = RowCounts.of(spark, given, folder, query.counted().orElseGet(() -> Lengths.ofIntact(store)), console);
+        query = new QueryCount(given, lengths);
         recipe = lengths.resolve(given);
         LatestAttempt.record(storage, folder, RunState.RUNNING, recipe.totalSteps(), "");
         if (begunAfter < 0) {
@@ -247,7 +252,7 @@ public final class TrainingRun {
             best.map(Handover::line).ifPresent(console::info);
             StartingPoint first = StartingPoint.of(part, manifest, best, session, checkpoints);
             List<MetricsLine> lines = train(session, checkpoints, lease, first, handover, trackers);
-            if (!finishedEarly && ended(store) < part.to()) {
+            if (query.counted().isPresent() || (!finishedEarly && ended(store) < part.to())) {
                 return new Finished("", lines);
             }
             MissingUpdates.of(part.recipe().phases(), lines).forEach(warning -> console.record(warning, 0));
@@ -298,20 +303,7 @@ public final class TrainingRun {
     }
 
     private Session session(Recipe own) {
-        placement.awaitExecutors().run();
-        List<Model> models = Models.ofRun(own, storage, folder);
-        models.stream().flatMap(model -> model.hints().stream()).distinct().forEach(console::warn);
-        AdapterDropout.notes(own, models).forEach(console::note);
-        StateStorage stateStorage = placement.holding(spark);
-        StoredCode files = new StoredCode(storage, folder);
-        files.store(recipe);
-        Map<String, PythonCode> stored = files.read(recipe);
-        String copies = RewardCheck.requireCopies(recipe, stored);
-        console.note(begunAfter < 0 ? copies : "");
-        Recipe opened = RunData.opened(spark, own, folder, console);
-        return Session.open(spark, opened, models, stop, stateStorage, new RunCode(spark, recipe, stored))
-                .reusing(placement.reuse())
-                .withServers(folder);
+        return new RunSessions(spark, folder, console, stop).open(recipe, own, placement, begunAfter < 0);
     }
 
     /** Leaves no run behind if warnings stop it this early, so that the same command works once they are mended. */
@@ -365,14 +357,21 @@ public final class TrainingRun {
                 tasks.deleteStaleSnapshots(schedule.phasesAfter(finished), lengths);
                 Phases phases = session.phases(tasks, store, exchange, start.states());
                 TrainingLoop loop = new TrainingLoop(phases, new Learner(session.context(), session.update()), journal);
-                failure.guard(lease, journal, () -> run(loop, start, schedule, handover, journal));
+                failure.guard(lease, journal, () -> run(loop, start, schedule, handover, journal, tasks));
             }
             return journal.lines();
         }
     }
 
-    private void run(TrainingLoop loop, StartingPoint start, Schedule schedule, Handover handover, RunJournal journal) {
-        List<Step> steps = schedule.between(start.finished(), start.part().to());
+    private void run(
+            TrainingLoop loop,
+            StartingPoint start,
+            Schedule schedule,
+            Handover handover,
+            RunJournal journal,
+            PhaseTasks tasks) {
+        int last = query.lastKnown(start.part().to());
+        List<Step> steps = schedule.between(start.finished(), last);
         steps.stream().findFirst().ifPresent(first -> journal.start(first, start.policies()));
         listener.start(schedule, start.ended());
         start.unevaluated().ifPresent(checkpoint -> {
@@ -392,6 +391,12 @@ public final class TrainingRun {
                             }
                         })
                         .iterator());
-        finishedEarly = journal.isFinished();
+        boolean awaitsCount = !journal.isFinished()
+                && last < start.part().to()
+                && steps.stream().allMatch(step -> start.leadsTo(step, handover));
+        finishedEarly = journal.isFinished() || awaitsCount;
+        if (awaitsCount) {
+            query.count(tasks).ifPresent(console::info);
+        }
     }
 }

@@ -1,7 +1,5 @@
 package org.waggle.executor.prompt;
 
-import org.waggle.common.data.Problem;
-import org.waggle.executor.text.tokenizer.ReservedExtra;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -11,10 +9,12 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
+import org.waggle.common.data.Problem;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Json;
 import org.waggle.executor.text.tokenizer.Passage;
+import org.waggle.executor.text.tokenizer.ReservedExtra;
 import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /**
@@ -351,7 +351,8 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
 
     /** Tests the index of a message, in a conversation that ends with the completion, for whether SFT may train it. */
     static IntPredicate trained(Problem problem, JsonNode messages, ArrayNode completion) {
-        boolean isCompletionOnly = ReservedExtra.COMPLETION_ONLY.equals(problem.extra().get(ReservedExtra.TRAINED));
+        boolean isCompletionOnly =
+                ReservedExtra.COMPLETION_ONLY.equals(problem.extra().get(ReservedExtra.TRAINED));
         int first = isCompletionOnly ? messages.size() - completion.size() : 0;
         return message -> message >= first && !Messages.isMasked(messages.get(message));
     }

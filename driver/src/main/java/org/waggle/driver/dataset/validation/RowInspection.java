@@ -72,8 +72,10 @@ record RowInspection(RowTask settings, RequiredColumns required, ModelSpec model
                 new TurnInspection(TokenizerCache.prompts(model), settings.preprocessing(), model.name());
         List<TrainedCompletions.Side> sides =
                 required.reply() || required.pair() ? TrainedCompletions.of(settings, problem) : List.of();
-        sides.stream().filter(any -> required.reply()).forEach(side -> turns.lostReasoning(side.problem(), side.text())
-                .ifPresent(part -> found.putIfAbsent(RowHint.OMITTED, part)));
+        sides.stream()
+                .filter(any -> required.reply())
+                .forEach(side -> turns.lostReasoning(side.problem(), side.text())
+                        .ifPresent(part -> found.putIfAbsent(RowHint.OMITTED, part)));
         sides.stream()
                 .flatMap(side -> turns.disagreement(side.problem(), side.text()).stream())
                 .findFirst()
