@@ -6,6 +6,7 @@ import static org.waggle.integration.VllmRuns.MODEL;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -66,6 +67,34 @@ class GenerationSettingsIT {
 
         assertThat(outcome.out().strip()).isEqualTo("Hellozzz");
         assertThat(outcome.err()).doesNotContain("generation_config.json");
+    }
+
+    @Test
+    void aTrainedModelAndItsExportsDecodeAsInTraining(@TempDir Path folder) throws IOException {
+        String run = VllmRuns.in(folder)
+                .trained("own", "--steps=1", "--model=" + model, "--lora=true")
+                .root()
+                .toString();
+        Path merged = folder.resolve("merged");
+        Path adapter = folder.resolve("adapter");
+        Waggle.run("export", run, "--out=" + merged);
+        Waggle.run("export", run, "--out=" + adapter, "--adapter-only");
+
+        String reply = generated(run);
+        assertThat(reply).startsWith("Hello").isNotEqualTo("Hellozzz");
+        for (Path export : List.of(merged, adapter)) {
+            Path settings = export.resolve("generation_config.json");
+            assertThat(settings).content().doesNotContain("repetition_penalty", "suppress_tokens");
+            assertThat(generated(export.toString())).isEqualTo(reply);
+            Files.write(settings, Files.readAllBytes(model.resolve("generation_config.json")));
+            assertThat(generated(export.toString())).isEqualTo("Hellozzz");
+        }
+    }
+
+    private static String generated(String source) {
+        Waggle.Outcome outcome = Waggle.run("generate", source, "--prompt=Hello", "--max-tokens", "3");
+        assertThat(outcome.code()).as(outcome.err()).isZero();
+        return outcome.out().strip();
     }
 
     @Test

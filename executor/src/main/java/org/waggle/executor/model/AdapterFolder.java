@@ -41,6 +41,7 @@ import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.model.storage.BaseFingerprint;
 import org.waggle.executor.model.storage.MultimodalNames;
 import org.waggle.executor.model.storage.StoredWeights;
+import org.waggle.executor.model.unread.GenerationSettings;
 import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.prompt.image.ImageProcessor;
 import org.waggle.executor.text.tokenizer.Tokenizer;
@@ -97,7 +98,8 @@ record AdapterFolder(Storage storage, Path folder, String baseRevision) {
                 .with(
                         lora,
                         AdapterConfig.beside(
-                                withSkippedTensor(verifiedFingerprint(base).into(tokenizer.files()), base),
+                                withSkippedTensor(
+                                        verifiedFingerprint(base).into(withOwnRules(tokenizer.files())), base),
                                 lora,
                                 place.path(),
                                 place.hub(),
@@ -138,6 +140,14 @@ record AdapterFolder(Storage storage, Path folder, String baseRevision) {
             AdaptedTower.tensor(adapter, base).ifPresent(tensor -> all.put(ImageProcessor.SKIPPED_TENSOR, tensor));
         }
         return all;
+    }
+
+    /** An adapter that has generation settings, as an export does, decodes with its own penalty and not its base's. */
+    private Map<String, String> withOwnRules(Map<String, String> files) {
+        String name = ModelFolder.GENERATION;
+        return storage.exists(new Path(folder, name))
+                ? GenerationSettings.withRulesOf(Map.of(name, new ModelFolder(storage, folder).text(name)), files)
+                : files;
     }
 
     private Model withSavedPooler(Model base) {

@@ -17,12 +17,14 @@ import org.waggle.executor.model.peft.AdapterConfig;
 import org.waggle.executor.model.peft.PeftClass;
 import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.policy.TokenizerCache;
+import org.waggle.executor.model.unread.GenerationSettings;
 import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.prompt.Preamble;
 import org.waggle.executor.prompt.ServedPrompts;
 import org.waggle.executor.prompt.ServedPrompts.Use;
 import org.waggle.executor.prompt.ThinkingSwitch;
 import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.text.tokenizer.Tokenizer;
 
 /**
  * The files from which other programs learn how a model was prompted: its chat templates, its generation settings and
@@ -30,9 +32,14 @@ import org.waggle.executor.prompt.task.RowTask;
  *
  * @param columns those of training, by role
  * @param limits where completions ended in training
+ * @param isCheckpoint whether the model's penalty and suppressed tokens are its base's, which training did not apply
  */
 public record ServingFiles(
-        ModelSpec model, Map<String, String> columns, Optional<CompletionLimits> limits, Contents contents) {
+        ModelSpec model,
+        Map<String, String> columns,
+        Optional<CompletionLimits> limits,
+        boolean isCheckpoint,
+        Contents contents) {
     /** llama.cpp's server always defines this variable, so a template's default has no effect there. */
     private static final String THINKING = "enable_thinking";
 
@@ -72,8 +79,17 @@ public record ServingFiles(
     }
 
     private Map<String, String> edited() {
-        return new ExportEdits(preamble(), GenerationDefaults.of(model, limits, !columns.isEmpty()))
-                .changedFiles(model.files());
+        // Unlike the edits, this is never undone, so an export's own file says how it decodes.
+        Map<String, String> files =
+                isCheckpoint ? GenerationSettings.withRulesOf(Map.of(), model.files()) : model.files();
+        Map<String, String> changed = new ExportEdits(
+                        preamble(), GenerationDefaults.of(model, limits, !columns.isEmpty()))
+                .changedFiles(files);
+        // An adapter without the file would get its base's. Episodes have no length to write into it.
+        if (hasEpisodes() || !files.equals(model.files())) {
+            changed.computeIfAbsent(Tokenizer.GENERATION_FILE, files::get);
+        }
+        return changed;
     }
 
     private Preamble preamble() {

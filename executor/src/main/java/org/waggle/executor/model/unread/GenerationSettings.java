@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -149,6 +150,18 @@ public record GenerationSettings(String file, JsonNode values) {
                 isRule(REPETITION_PENALTY) ? values.path(REPETITION_PENALTY).doubleValue() : 1,
                 tokens(SUPPRESSED),
                 tokens(SUPPRESSED_FIRST));
+    }
+
+    /** Returns a model's files with the {@link #rules} that other files set, if any, in place of its own. */
+    public static Map<String, String> withRulesOf(Map<String, String> other, Map<String, String> files) {
+        Map<String, String> all = new TreeMap<>(files);
+        if (!of(files).rules().equals(of(other).rules())) {
+            List<String> keys = List.of(REPETITION_PENALTY, SUPPRESSED, SUPPRESSED_FIRST);
+            ObjectNode config = of(files).asFile().remove(keys);
+            config.setAll(of(other).asFile().retain(keys));
+            all.put(Tokenizer.GENERATION_FILE, config.toPrettyString() + "\n");
+        }
+        return all;
     }
 
     private List<Integer> tokens(String key) {

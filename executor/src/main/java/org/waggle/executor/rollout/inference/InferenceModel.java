@@ -36,18 +36,21 @@ import org.waggle.executor.model.unread.GenerationSettings;
  * @param precision type of its weights and activations
  * @param columns the columns of its training data by role; empty if they are unknown
  * @param limits where its completions ended in training; null if that is unknown
+ * @param isCheckpoint whether it was read from a run's folder, where it has the generation settings of its base
  */
 public record InferenceModel(
         Model model,
         Precision precision,
         Map<String, String> columns,
-        @Nullable CompletionLimits limits) implements Serializable {
+        @Nullable CompletionLimits limits,
+        boolean isCheckpoint)
+        implements Serializable {
     /** Tokens whose logits are held at once. */
     public static final int HEAD_CHUNK_TOKENS = 1024;
 
     /** Returns what tells other programs how to prompt an export of the model. */
     public ServingFiles serving(ModelExport.Contents contents) {
-        return new ServingFiles(spec(), columns, Optional.ofNullable(limits), contents);
+        return new ServingFiles(spec(), columns, Optional.ofNullable(limits), isCheckpoint, contents);
     }
 
     /**
@@ -103,9 +106,14 @@ public record InferenceModel(
         return GenerationSettings.of(spec().files()).stopStrings();
     }
 
-    /** Returns what the model's generation settings do to its logits. */
+    /**
+     * Returns what the model's generation settings do to its logits. A checkpoint was trained, evaluated and chosen
+     * without those of its base, so it gets none.
+     */
     public LogitRules rules() {
-        return GenerationSettings.of(spec().files()).rules();
+        return isCheckpoint
+                ? LogitRules.NONE
+                : GenerationSettings.of(spec().files()).rules();
     }
 
     /** Returns whether this is a reward model with one output, or with an ensemble of heads. */
@@ -122,12 +130,12 @@ public record InferenceModel(
 
     /** Overrides the precision. */
     public InferenceModel in(Precision other) {
-        return new InferenceModel(model, other, columns, limits);
+        return new InferenceModel(model, other, columns, limits, isCheckpoint);
     }
 
     /** Returns a copy with another quantization; AUTO keeps the current quantization. */
     public InferenceModel in(Quantization other) {
-        return new InferenceModel(QuantizedModels.of(model, other), precision, columns, limits);
+        return new InferenceModel(QuantizedModels.of(model, other), precision, columns, limits, isCheckpoint);
     }
 
     /** Passes text prompts to the model without a chat template. */
@@ -137,7 +145,7 @@ public record InferenceModel(
 
     /** Overrides the prompt format. */
     public InferenceModel with(PromptRecipe prompts) {
-        return new InferenceModel(model.with(prompts), precision, columns, limits);
+        return new InferenceModel(model.with(prompts), precision, columns, limits, isCheckpoint);
     }
 
     /**

@@ -53,7 +53,8 @@ public record ModelLoader(Storage storage) {
                 new Model(spec, model.weights(), model.base(), hints),
                 precision(source),
                 trained.columns(),
-                trained.limits().orElse(null));
+                trained.limits().orElse(null),
+                found.run().isPresent());
     }
 
     /** Reads how the model in a folder was prompted in training, for inference and for recipes alike. */
