@@ -121,6 +121,28 @@ class SqlIT {
     }
 
     @Test
+    void aReferenceWithOtherRowsOnSparkStopsANewRunUnlessItsDialectIsStated() throws IOException {
+        String recipe = recipe(IntStream.range(0, 9)
+                .mapToObj("SELECT dayofweek(sold)+%d FROM orders"::formatted)
+                .toList());
+        String run = "--run=" + folder.resolve("run");
+
+        Waggle.Outcome stopped = run("train", recipe, run);
+
+        assertThat(stopped.code()).isEqualTo(2);
+        assertThat(stopped.err()).contains("other rows than on Spark: SELECT dayofweek(sold)", "engine: duckdb");
+        assertThat(folder.resolve("run/recipe.yaml")).doesNotExist();
+        assertThat(run("check", recipe).err()).contains("other rows than on Spark");
+        Waggle.Outcome stated = run(
+                "check",
+                recipe,
+                "--episodes=0",
+                "--set=environment.engine=duckdb",
+                "--set=phases=[{type: grpo, sampler: {settings: {max-tokens: 4}}}]");
+        assertThat(stated.code()).as(stated.err()).isZero();
+    }
+
+    @Test
     @Tag("slice")
     void aSingleTurnIsScoredOnFilesAndFolders() throws IOException {
         Path cities = Files.writeString(folder.resolve("cities.csv"), "id,city\n0,\"Oslo, \"\"N\"\"\"\n");

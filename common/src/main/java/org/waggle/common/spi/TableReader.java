@@ -64,8 +64,8 @@ public interface TableReader extends Component {
     }
 
     /**
-     * A reward returned by {@code bind} whose ground truths are SQL queries. {@code waggle check} compares their
-     * results with Spark's.
+     * A reward returned by {@code bind} whose ground truths are SQL queries. A new run and {@code waggle check} compare
+     * their results with Spark's.
      */
     interface ReferenceQueries {
         /**
@@ -74,6 +74,14 @@ public interface TableReader extends Component {
          * @param spark returns the first rows of a query on Spark, or throws a {@code RunException}
          */
         void report(List<Problem> problems, Function<Request, List<List<Object>>> spark, Consumer<String> lines);
+
+        /**
+         * Checks that the queries mean what they would on Spark, unless the recipe states their dialect.
+         *
+         * @param spark as for {@link #report}
+         * @throws org.waggle.common.failure.RunException if one runs in both places and returns different rows
+         */
+        void requireAgreement(Stream<Problem> problems, Function<Request, List<List<Object>>> spark);
 
         /**
          * A query for Spark. Its values are returned as JDK types, with lists for arrays and structs.

@@ -21,6 +21,7 @@ import org.waggle.common.warning.RunWarning;
 import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.incremental.DataIncrement;
+import org.waggle.driver.dataset.tables.ReferenceCheck;
 import org.waggle.driver.dataset.tables.TableSnapshots;
 import org.waggle.driver.observe.progress.RunWarnings;
 import org.waggle.driver.observe.progress.StrictWarnings;
@@ -129,6 +130,7 @@ public record RunSetup(
             }
             Recipe opened = RunData.opened(spark, recipe, folder, log.progressOnly());
             new ImagePlan(opened, storage).require();
+            requireReferences(folder, opened);
             List<Warning> warnings = new CodeCheck(spark, recipe, StoredCode.originals(recipe))
                     .run(opened, recipe.phases().get(0).name());
             warnings.forEach(warning -> LOG.warn(warning.line()));
@@ -144,6 +146,14 @@ public record RunSetup(
         } catch (RuntimeException e) {
             deleteData(storage, folder);
             throw e;
+        }
+    }
+
+    private void requireReferences(RunFolder folder, Recipe opened) {
+        if (TableSnapshots.areNeeded(recipe)) {
+            TableSnapshots tables = new TableSnapshots(spark, folder.tables(), Optional.empty(), log.progressOnly());
+            tables.bind(recipe);
+            new ReferenceCheck(tables).requireAgreement(opened, log);
         }
     }
 

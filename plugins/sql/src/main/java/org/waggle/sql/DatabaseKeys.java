@@ -37,9 +37,10 @@ interface DatabaseKeys extends TableReader {
             + " from the environment of the driver and the executors.")
     String url();
 
-    @Default("duckdb")
-    @Doc("Database that queries Spark tables and data files. Choose sqlite for references in its"
-            + " dialect, such as Spider's. SQLite files are always queried by SQLite.")
+    @Default("auto")
+    @Doc(
+            "Database that queries Spark tables and data files. auto is DuckDB, and refuses references that give other rows"
+                    + " on Spark. Choose duckdb or sqlite for references in that dialect. SQLite files are always queried by SQLite.")
     Engine engine();
 
     @Default("{}")
@@ -51,7 +52,7 @@ interface DatabaseKeys extends TableReader {
         Check.that(
                 databases.stream().noneMatch(String::isBlank), "databases", databases, "must not have an empty path");
         Check.that(url.isEmpty() || url.startsWith("jdbc:"), "url", Secrets.MASK, "must start with jdbc:");
-        Check.that(url.isEmpty() || engine == Engine.DUCKDB, "engine", "sqlite", "cannot be combined with url");
+        Check.that(url.isEmpty() || engine != Engine.SQLITE, "engine", "sqlite", "cannot be combined with url");
         Check.that(
                 databases.isEmpty() || (tables.isEmpty() && url.isEmpty()),
                 "databases",
@@ -101,7 +102,7 @@ interface DatabaseKeys extends TableReader {
 
     default Databases databasesOver(List<Snapshot> snapshots) {
         return databases().isEmpty()
-                ? new Databases.Shared(database(snapshots))
+                ? new Databases.Shared(database(snapshots), engine())
                 : new SqliteFolders(snapshots, limits());
     }
 

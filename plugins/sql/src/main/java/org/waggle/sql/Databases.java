@@ -14,7 +14,7 @@ sealed interface Databases extends Serializable permits Databases.Shared, Sqlite
     Database of(Problem problem);
 
     /** One database for all problems. */
-    record Shared(Database database) implements Databases {
+    record Shared(Database database, Engine engine) implements Databases {
         @Override
         public Database of(Problem problem) {
             return database;

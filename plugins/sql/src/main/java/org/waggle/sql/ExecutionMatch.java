@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.Problem;
@@ -21,6 +22,7 @@ import org.waggle.common.spi.TableReader.ReferenceQueries;
 import org.waggle.common.spi.Verifier;
 import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.sql.database.Database;
+import org.waggle.sql.database.DuckDb;
 import org.waggle.sql.database.QueryException;
 import org.waggle.sql.database.RowMatch;
 
@@ -124,6 +126,15 @@ record ExecutionMatch(
     @Override
     public void report(List<Problem> problems, Function<Request, List<List<Object>>> spark, Consumer<String> lines) {
         new ReferenceReport(databases).report(problems, tolerance, spark, lines);
+    }
+
+    @Override
+    public void requireAgreement(Stream<Problem> problems, Function<Request, List<List<Object>>> spark) {
+        if (databases instanceof Databases.Shared shared
+                && shared.engine() == Engine.AUTO
+                && shared.database() instanceof DuckDb duckDb) {
+            ReferenceReport.requireAgreement(duckDb, problems, tolerance, spark);
+        }
     }
 
     @Override

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.waggle.common.data.Problem;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.TableReader.ReferenceQueries.Request;
@@ -60,6 +61,59 @@ final class ReferenceReport {
             lines.accept("DuckDB and Spark disagree on %,d of %,d compared queries (one of each of %,d query shapes)"
                     .formatted(differing.size(), comparable.size(), shapes.size()));
             showExamples("differs", differing, lines);
+        }
+    }
+
+    /** Throws at the first query that both engines run, with different rows in whatever order. */
+    static void requireAgreement(
+            DuckDb database, Stream<Problem> problems, double tolerance, Function<Request, List<List<Object>>> spark) {
+        RowMatch match = new RowMatch(Math.max(tolerance, SPARK_TOLERANCE));
+        for (String sql : varied(problems)) {
+            String difference;
+            try {
+                // DuckDB comes first, since it runs only queries, and Spark would run any statement.
+                Reference reference = new Reference(database, sql);
+                difference = reference.difference(
+                        spark.apply(new Request(sql, database.limits().maxResultRows() + 1)), match);
+            } catch (RunException | QueryException e) {
+                // It is not Spark SQL, or its row is dropped.
+                continue;
+            }
+            if (!difference.isEmpty() && !difference.equals(RowMatch.OTHER_ORDER)) {
+                throw RunException.input(
+                        "Cannot score with DuckDB, where a reference query gives other rows than on Spark: %s. Rewrite"
+                                + " such references so that both agree; if they are in DuckDB's dialect, set engine:"
+                                + " duckdb beside tables",
+                        described(sql, "on Spark, " + difference));
+            }
+        }
+    }
+
+    /**
+     * Returns a query of each shape, beginning with those that bring a new function or operator. Spark takes a name in
+     * double quotes for a string, so a query that has one and runs in DuckDB was not written for Spark.
+     */
+    private static List<String> varied(Stream<Problem> problems) {
+        Set<String> shapes = new HashSet<>();
+        Set<String> words = new HashSet<>();
+        List<String> novel = new ArrayList<>();
+        List<String> others = new ArrayList<>();
+        problems.map(problem -> FinalQuery.ofReference(problem.answer())).forEach(sql -> {
+            String shape = shape(sql);
+            if (!shape.isEmpty() && !shape.contains("\"") && shapes.add(shape)) {
+                (words.addAll(List.of(shape.split(" ", -1))) ? novel : others).add(sql);
+            }
+        });
+        return Stream.concat(novel.stream(), others.stream())
+                .limit(MAX_SPARK_QUERIES)
+                .toList();
+    }
+
+    private static String shape(String sql) {
+        try {
+            return SqlText.of(sql).shape();
+        } catch (QueryException tooLong) {
+            return "";
         }
     }
 

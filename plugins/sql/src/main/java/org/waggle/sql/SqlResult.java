@@ -51,7 +51,7 @@ public record SqlResult(
                 "set without tables, databases or url",
                 "must be set in the environment, whose database is used");
         Check.that(
-                hasOwnDatabase || engine == Engine.DUCKDB,
+                hasOwnDatabase || engine != Engine.SQLITE,
                 "engine",
                 "set without tables",
                 "must be set in the environment, whose database is used");

@@ -10,6 +10,7 @@ old-values:
   environment.mcp.server-failures: none
   environment.openenv.offer-tools: false
   environment.openenv.server-failures: none
+  environment.sql.engine: duckdb
   environment.trl.workers: 1
   exchange.meet.length-factor: 1
   exchange.share.length-factor: 1
@@ -34,6 +35,7 @@ old-values:
   reward.reasoning-gym.unfinished-reasoning: score
   reward.regex.unfinished-reasoning: score
   reward.single-answer.unfinished-reasoning: score
+  reward.sql-result.engine: duckdb
   reward.sql-result.unfinished-reasoning: score
   reward.tool-calls.unfinished-reasoning: score
   reward.trl.messages: text

@@ -67,7 +67,9 @@ public record DataCheck(LazySpark spark, Storage storage, Log log, Extent extent
      */
     public List<PhaseExamples> read(Recipe recipe) {
         List<Model> models = Models.ofNodes(recipe, storage);
-        Recipe bound = TableSnapshots.areNeeded(recipe) ? withCheckedTables(recipe) : recipe;
+        Optional<TableSnapshots> tables =
+                Optional.of(recipe).filter(TableSnapshots::areNeeded).map(any -> spark.tables(Optional.empty()));
+        Recipe bound = tables.map(copies -> withCheckedTables(recipe, copies)).orElse(recipe);
         Recipe opened = bound;
         RowSample sample = RowSample.ALL;
         if (DerivedTask.source(recipe.task()) instanceof RowTask) {
@@ -76,6 +78,9 @@ public record DataCheck(LazySpark spark, Storage storage, Log log, Extent extent
             sample = sampled(bound.task(), first, RequiredColumns.of(bound), folder, log);
             opened = Datasets.opened(spark.context(), bound, first, folder, log);
             new ImagePlan(opened, storage).require();
+        }
+        if (tables.isPresent()) {
+            new ReferenceCheck(tables.get()).requireAgreement(opened, log);
         }
         List<PhaseExamples> all = new ArrayList<>();
         Optional<Guarded<Environment>> environment = Optional.of(opened)
@@ -142,8 +147,7 @@ public record DataCheck(LazySpark spark, Storage storage, Log log, Extent extent
      * Returns the recipe bound to its table snapshots, and logs a report on all reference queries. This comes before
      * row validation, which stops at the first bad query.
      */
-    private Recipe withCheckedTables(Recipe recipe) {
-        TableSnapshots tables = spark.tables(Optional.empty());
+    private Recipe withCheckedTables(Recipe recipe, TableSnapshots tables) {
         Recipe bound = tables.bind(recipe);
         Path folder = spark.folder("references");
         sampled(recipe.task(), null, RequiredColumns.NONE, folder, log.progressOnly());

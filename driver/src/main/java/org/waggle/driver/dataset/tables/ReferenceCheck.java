@@ -9,6 +9,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
@@ -39,19 +48,76 @@ import org.waggle.driver.dataset.reader.RowColumns;
 /** Runs the reference queries of a recipe's rewards, and compares their results with Spark's. */
 public final class ReferenceCheck {
     private static final int MAX_PROBLEMS_PER_SPLIT = 5000;
+    private static final int MAX_SECONDS = 60;
 
     private final SparkSession spark = SparkSession.builder().getOrCreate().newSession();
+    private final List<Snapshot> tables;
 
     /** Opens a Spark session with a view of each table snapshot, named by the table's unqualified name. */
-    public ReferenceCheck(TableSnapshots tables) {
-        for (Snapshot table : tables.parquetTables()) {
+    public ReferenceCheck(TableSnapshots snapshots) {
+        tables = snapshots.parquetTables();
+        for (Snapshot table : tables) {
             spark.read()
                     .parquet(table.files().stream()
                             .map(Path::new)
                             .map(LiteralPaths::glob)
                             .toArray(String[]::new))
-                    .createOrReplaceTempView(
-                            RowColumns.quoted(table.name().get(table.name().size() - 1)));
+                    .createOrReplaceTempView(view(table));
+        }
+    }
+
+    private static String view(Snapshot table) {
+        return RowColumns.quoted(table.name().get(table.name().size() - 1));
+    }
+
+    /** Makes qualified names refer to the views, since the catalog's tables may have changed since their snapshots. */
+    private String onViews(String sql) {
+        for (Snapshot table : tables) {
+            long namesakes = tables.stream()
+                    .filter(other -> view(other).equalsIgnoreCase(view(table)))
+                    .count();
+            for (int from = 0; namesakes == 1 && from < table.name().size() - 1; from++) {
+                String name =
+                        String.join(".", table.name().subList(from, table.name().size()));
+                sql = sql.replaceAll(
+                        "(?i)(?<![\\w.'])" + Pattern.quote(name) + "\\b", Matcher.quoteReplacement(view(table)));
+            }
+        }
+        return sql;
+    }
+
+    /**
+     * Checks that the rewards' references give the same rows as on Spark, for up to {@value #MAX_SECONDS} seconds. The
+     * recipe must be as for {@link #report}.
+     *
+     * @throws RunException with a query whose rows differ
+     */
+    public void requireAgreement(Recipe recipe, Log log) {
+        String tag = "waggle-" + UUID.randomUUID();
+        AtomicBoolean isLate = new AtomicBoolean();
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+        Runnable cancel = () -> {
+            isLate.set(true);
+            spark.sparkContext().cancelJobsWithTag(tag);
+        };
+        // It repeats, since a query that is being planned has no job yet.
+        ScheduledFuture<?> cancelling = timer.scheduleAtFixedRate(cancel, MAX_SECONDS, 1, TimeUnit.SECONDS);
+        spark.sparkContext().addJobTag(tag);
+        try {
+            rewards(recipe)
+                    .forEach(reward -> reward.requireAgreement(problems(recipe), request -> {
+                        if (isLate.get()) {
+                            throw new CancellationException();
+                        }
+                        return rows(request);
+                    }));
+        } catch (CancellationException e) {
+            log.note("only some reference queries were compared with Spark in %d s; waggle check compares more"
+                    .formatted(MAX_SECONDS));
+        } finally {
+            spark.sparkContext().removeJobTag(tag);
+            cancelling.cancel(false);
+            timer.shutdown();
         }
     }
 
@@ -99,7 +165,7 @@ public final class ReferenceCheck {
 
     private List<List<Object>> rows(ReferenceQueries.Request request) {
         try {
-            return spark.sql(request.sql()).takeAsList(request.maxRows()).stream()
+            return spark.sql(onViews(request.sql())).takeAsList(request.maxRows()).stream()
                     .map(this::values)
                     .toList();
         } catch (Exception e) {

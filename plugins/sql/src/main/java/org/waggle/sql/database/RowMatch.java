@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * tolerance above 0 is at least the rounding error of a 32-bit number, if there is one.
  */
 public record RowMatch(double tolerance) {
+    /** The {@link #difference} of results that differ only in the order of their rows. */
+    public static final String OTHER_ORDER = "the same rows in another order";
+
     private static final double FLOAT_ERROR = 2 * Math.ulp(1f);
 
     /**
@@ -29,7 +32,7 @@ public record RowMatch(double tolerance) {
                 .toList();
         String unordered = asMultisets(expected.rows(), actual);
         return unordered.isEmpty() && expected.isOrdered() && !matches(expected.rows(), actual)
-                ? "the same rows in another order"
+                ? OTHER_ORDER
                 : unordered;
     }
 
