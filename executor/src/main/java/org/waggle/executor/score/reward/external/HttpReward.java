@@ -15,7 +15,8 @@ import org.waggle.executor.call.python.WorkerMessages;
 
 /**
  * A reward computed by an HTTP server. Each group is one POST of {@code {"prompts": […], "completions": […], "answer":
- * […], …}}. The response is {@code {"scores": […]}}, with a number for each completion.
+ * […], …}}. A conversation adds {@code "messages"}. The response is {@code {"scores": […]}}, with a number for each
+ * completion.
  */
 @Doc("A remote reward: POSTs each group as JSON to a server, which returns {\"scores\": […]}.")
 public record HttpReward(
@@ -53,7 +54,7 @@ public record HttpReward(
     public Scores score(Group group, StepContext context) {
         Service service = new Service(url, headers, timeoutSeconds, retries);
         String body =
-                service.body(service.post(RewardRequest.of(group, Set.of()).toString()));
+                service.body(service.post(RewardRequest.withMessages(group).toString()));
         try {
             return WorkerMessages.scores(service.name(), body);
         } catch (RunException e) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Collections;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +12,8 @@ import org.waggle.common.data.Attachment;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.Problem;
+import org.waggle.common.episode.Chats;
+import org.waggle.common.episode.Trajectory;
 import org.waggle.executor.prompt.image.ImageFile;
 import org.waggle.executor.text.tokenizer.ReservedExtra;
 
@@ -51,6 +54,33 @@ public final class RewardRequest {
                     completion -> completion.output().map(Attachment::uri).orElse(null));
         }
         return columns;
+    }
+
+    /**
+     * As {@link #of}, with the messages that precede each completion if it continues a conversation or ends an episode.
+     * A column of that name keeps its values.
+     */
+    static ObjectNode withMessages(Group group) {
+        ObjectNode columns = of(group, Set.of());
+        boolean isConversation = !group.problem().chat().isEmpty()
+                || group.completions().stream().anyMatch(each -> each.extra().containsKey(Completion.EPISODE));
+        if (isConversation && !columns.has(Chats.MESSAGES)) {
+            ArrayNode messages = columns.putArray(Chats.MESSAGES);
+            group.completions().forEach(completion -> messages.add(before(completion, group.problem())));
+        }
+        return columns;
+    }
+
+    private static ArrayNode before(Completion completion, Problem problem) {
+        Optional<Trajectory> episode = Trajectory.of(completion);
+        ArrayNode messages = episode.map(Trajectory::opening)
+                .orElseGet(() -> Chats.tree(Chats.of(problem)))
+                .withArray(Chats.MESSAGES);
+        // The last turn is the completion.
+        episode.map(Trajectory::messages)
+                .filter(turns -> !turns.isEmpty())
+                .ifPresent(turns -> messages.addAll(turns).remove(messages.size() - 1));
+        return messages;
     }
 
     /**

@@ -22,9 +22,19 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.waggle.common.data.Action;
+import org.waggle.common.data.Chat;
+import org.waggle.common.data.Completion;
+import org.waggle.common.data.Group;
+import org.waggle.common.data.Observation;
 import org.waggle.common.data.Problem;
+import org.waggle.common.episode.Chats;
+import org.waggle.common.episode.Trajectory;
+import org.waggle.common.episode.Trajectory.End;
+import org.waggle.common.episode.Trajectory.Turn;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.Json;
 import org.waggle.executor.Examples;
 import org.waggle.executor.ShortLimit;
 import org.waggle.executor.call.guard.Guarded;
@@ -91,6 +101,36 @@ class HttpRewardTest {
                 .containsExactly(
                         "{\"level\":[\"easy\",\"easy\"],\"answer\":[\"2\",\"2\"],\"prompts\":[\"1+1=\",\"1+1=\"],"
                                 + "\"completions\":[\"2\",\"3\"]}");
+    }
+
+    @Test
+    void aConversationIsPostedWithAllItsMessages() {
+        script.add(new Said(200, "{\"scores\": [1]}"));
+        String messages = """
+            [{"role":"user","content":"1+1?"},{"role":"assistant","content":"2"},{"role":"user","content":"Twice?"}]""";
+        Problem problem = new Problem("p", "Twice?", new Chat("{\"messages\":%s}".formatted(messages)), "4", Map.of());
+
+        new HttpReward(url(), Map.of(), 300, 0).score(Examples.group(problem, "4"), Examples.CONTEXT);
+
+        assertThat(asked).containsExactly("""
+            {"answer":["4"],"prompts":["Twice?"],"completions":["4"],"messages":[%s]}""".formatted(messages));
+    }
+
+    @Test
+    void anEpisodeIsPostedUpToItsLastTurn() {
+        script.add(new Said(200, "{\"scores\": [1]}"));
+        List<Turn> turns = List.of(
+                new Turn(new Action("3"), List.of(Observation.user("No.")), Map.of()),
+                new Turn(new Action("2"), List.of(Observation.user("Yes.")), Map.of()));
+        Trajectory episode = new Trajectory(Chats.tree(Chats.of(PROBLEM)), turns, Map.of(), End.TERMINATED, "");
+        Group group = Examples.group(PROBLEM, "2");
+        Completion last = group.completions().get(0).with(Completion.EPISODE, Json.line(episode));
+
+        new HttpReward(url(), Map.of(), 300, 0).score(group.with(List.of(last)), Examples.CONTEXT);
+
+        assertThat(asked.get(0)).endsWith("""
+            "messages":[[{"role":"user","content":"1+1="},{"role":"assistant","content":"3"},\
+            {"role":"user","content":"No."}]]}""");
     }
 
     /** With an offer of HTTP/2 uvicorn drops the body (Kludex/uvicorn#2722). */
