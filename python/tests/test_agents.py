@@ -252,5 +252,6 @@ def test_json_for_a_server_keeps_its_underscores(spark, tmp_path):
     values = {key.split()[-1]: json.loads(value) for key, _, value in written}
     assert values["environment"] == {"type": "openenv", "action-field": "my_text", "reset": body}
     assert values["rewards"]["judge"]["extra-body"] == values["environment.reset.more_keys"] == body
+    assert values["rewards"]["environment"] == "environment"
     assert values["task"] == {"held-out": 0, "columns": {"db_id": "x"}}
     assert json.loads(environment.spec(spark, {"max_turns": 2}, tmp_path))["environment"] == values["environment"]

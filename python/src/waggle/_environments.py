@@ -20,6 +20,9 @@ Factory = Callable[[], Any] | Mapping[str, Callable[[], Any]]
 
 KEYWORDS = ("tools", "environment_factory", "environment", "max_tool_calling_iterations")
 
+# The types of environment that always return rewards.
+_REWARDING = ("gym", "openenv", "maze")
+
 # The names under which the JVM finds prompts.
 _CHAT_COLUMNS = {"messages", "conversations", "conversation", "context_messages"}
 _PROMPT_COLUMNS = {"prompt", "question", "problem", "instruction", "text", "query", *_CHAT_COLUMNS}
@@ -112,10 +115,10 @@ class Environment:
         return {"type": self.environment} if isinstance(self.environment, str) else dict(self.environment or {})
 
     def has_reward(self) -> bool:
-        """Returns whether a Python environment has rewards of its own. As in TRL, a function is called to find out."""
+        """Returns whether the environment has rewards of its own. As in TRL, a function is called to find out."""
         factory = self.environment_factory
         factories = [] if factory is None else factory.values() if isinstance(factory, dict) else [factory]
-        return self.type == "gym" or any(hasattr(_created_class(each), "get_reward") for each in factories)
+        return self.type in _REWARDING or any(hasattr(_created_class(each), "get_reward") for each in factories)
 
     def entry(self, code: Bundle) -> Any:
         """Returns the recipe's value, except for the file. Functions and classes are added to the bundle."""
