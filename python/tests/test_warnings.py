@@ -12,6 +12,7 @@ from pyspark.ml import Pipeline, PipelineModel
 from waggle._messages import Interface
 from waggle._training import COMMON
 from waggle.trl import GRPOConfig, GRPOTrainer, KTOConfig, KTOTrainer, SFTConfig, SFTTrainer, TrainerCallback
+from waggle.trl._runs import _rule_for_warnings
 
 ROOT = Path(__file__).parents[2]
 BASE = str(ROOT / "driver/src/test/resources/reward-models/base")
@@ -237,6 +238,11 @@ def test_a_kto_script_trains_on_one_label_as_in_trl(spark, tmp_path):
     trainer.train()
 
     assert "unbalanced-labels" in names(trainer.warnings)
+
+
+def test_a_resumed_script_trains_on_with_a_failing_tool_unless_it_is_strict(spark, tmp_path):
+    assert "failing-tool" in " ".join(_rule_for_warnings(SFTConfig(tmp_path)))
+    assert "failing-tool" not in " ".join(_rule_for_warnings(SFTConfig(tmp_path, strict=True)))
 
 
 def test_a_trl_script_is_told_of_the_columns_that_have_no_effect(spark, tmp_path, capsys):

@@ -15,7 +15,7 @@ from waggle._params import PathLike, plain
 from waggle._tables import any_session
 from waggle._transport import call
 from waggle.errors import Error
-from waggle.trl import _adapters, _stored_inputs
+from waggle.trl import _adapters, _runtime, _stored_inputs
 from waggle.trl._folder import Folder
 from waggle.trl._length import MAX_UPDATES
 from waggle.trl._models import Source
@@ -153,7 +153,7 @@ def overrides(run: Folder, step: int, plan: Plan) -> list[str]:
 
 
 def _rule_for_warnings(args: Any) -> list[str]:
-    fields = {"strict": args.strict, "allow_warnings": args.allow_warnings or []}
+    fields = {"strict": args.strict, "allow_warnings": _runtime.allowed_warnings(args)}
     keys = {key: value for key, value in (args.recipe_settings or {}).items() if key.partition(".")[0] == "warnings"}
     return [
         *(common_override(any_session(), name, plain(value)) for name, value in fields.items()),

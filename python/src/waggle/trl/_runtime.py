@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+from typing import Any
 
 from waggle.trl._fields import honored, refused, without_effect
 from waggle.trl._plan import Plan
@@ -78,6 +79,7 @@ REFUSED_ARGUMENTS = {
 
 # These stop other runs. TRL trains on despite them, and so does a script that is not strict.
 TRAINED_BY_TRL = (
+    "failing-tool",
     "final-assistant-turn",
     "missing-stop-token",
     "no-update",
@@ -91,13 +93,18 @@ TRAINED_BY_TRL = (
 )
 
 
+def allowed_warnings(args: Any) -> list[str]:
+    """Returns the names of the warnings that do not stop a script's run, be it new or resumed."""
+    return [*(args.allow_warnings or []), *(() if args.strict else TRAINED_BY_TRL)]
+
+
 def translate(plan: Plan) -> None:
     """Sets the seed, activation checkpointing and strict mode, and refuses what needs PyTorch's loop or processes."""
     args = plan.args
     plan.keywords.update(seed=args.seed, gradient_checkpointing=args.activation_checkpointing)
     plan.keywords.update({name: getattr(args, name) for name in ("strict", "allow_warnings") if plan.is_set(name)})
     if not args.strict:
-        plan.keywords["allow_warnings"] = [*(args.allow_warnings or []), *TRAINED_BY_TRL]
+        plan.keywords["allow_warnings"] = allowed_warnings(args)
     for name, instead in REFUSED_ARGUMENTS.items():
         if plan.given.get(name) not in (None, (None, None)):
             plan.refuse(name, instead.replace("`", ""))

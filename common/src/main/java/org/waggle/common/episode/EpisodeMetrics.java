@@ -102,6 +102,7 @@ public final class EpisodeMetrics {
         }
         metrics.addTools(tools, observations);
         metrics.values.putAll(RepeatedResults.hashes(episode, tools));
+        ToolError.of(episode).forEach(error -> metrics.add(error.metric(), error.arguments()));
         return new LoggedMetrics(metrics.values);
     }
 

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -60,7 +61,7 @@ public final class RepeatedResults {
         int turns = episode.turns().size() - (episode.end() == Trajectory.End.TERMINATED ? 1 : 0);
         for (Trajectory.Turn turn : episode.turns().subList(0, Math.max(0, turns))) {
             for (String tool : tools) {
-                calls(turn, tool)
+                calls(turn, tool, Call::of)
                         .forEach(call -> hashes.computeIfAbsent(PREFIX + tool, any -> new ArrayList<>())
                                 .addAll(call.encoded()));
             }
@@ -72,7 +73,7 @@ public final class RepeatedResults {
      * Pairs a turn's calls of one tool with their results. Async tools may return last, so results match the call order
      * only within one tool.
      */
-    private static Stream<Call> calls(Trajectory.Turn turn, String tool) {
+    static <T> Stream<T> calls(Trajectory.Turn turn, String tool, BiFunction<ToolCall, Observation, T> pair) {
         List<ToolCall> calls = turn.action().calls().stream()
                 .filter(call -> call.name().equals(tool))
                 .toList();
@@ -80,7 +81,7 @@ public final class RepeatedResults {
                 .filter(result -> result.name().equals(tool))
                 .toList();
         return IntStream.range(0, Math.min(calls.size(), results.size()))
-                .mapToObj(i -> Call.of(calls.get(i), results.get(i)));
+                .mapToObj(i -> pair.apply(calls.get(i), results.get(i)));
     }
 
     /** Returns the metrics of a step, given what each of its groups logged. */

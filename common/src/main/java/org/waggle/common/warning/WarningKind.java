@@ -147,7 +147,7 @@ public enum WarningKind {
     INACTIVE_COMPONENT(
             "A metric shows that a component of the method has no effect. The message names the metric and the setting to change."),
     FAILING_TOOL(
-            "Nearly all recent calls of a tool failed or were malformed, so the policy trains on error messages. Read the calls in the view `turns`, or try the tool with `waggle play`."),
+            "Nearly all recent calls of a tool failed or were malformed, so the policy trains on error messages. Read the calls in the view `turns`, or try the tool with `waggle play`. A tool that has never worked [stops the run](../guides/agents/README.md#failures-and-retries), unless this warning is allowed."),
     CONSTANT_TOOL(
             "A tool gave the same result to nearly all calls, whatever their arguments. Unless it only confirms an action, it probably returns an error as a normal result."),
     TRL_MODULE_STATE(

@@ -25,6 +25,7 @@ import org.waggle.driver.observe.metrics.CodeVersion;
 import org.waggle.driver.observe.metrics.MetricsLine;
 import org.waggle.driver.observe.progress.ProgressDisplay;
 import org.waggle.driver.observe.progress.RunConsole;
+import org.waggle.driver.report.health.BrokenTools;
 import org.waggle.driver.report.health.Hints;
 import org.waggle.driver.report.track.Trackers;
 import org.waggle.driver.spark.StageClock;
@@ -59,6 +60,7 @@ public final class RunJournal implements Journal {
     private final StateProtection protection;
     private final ResidentMemory memory;
     private final Hints hints;
+    private final BrokenTools brokenTools = new BrokenTools();
     private final BestStepSelection selection;
     private final StopSignal stop;
     private final StepListener listener;
@@ -177,6 +179,7 @@ public final class RunJournal implements Journal {
 
     @Override
     public void begin(Step step) {
+        brokenTools.requireNone(run.warnings(), lines);
         clock.read(step.number() - 1);
         protection.beginStep().ifPresent(display::printLine);
         started = System.nanoTime();
@@ -202,6 +205,7 @@ public final class RunJournal implements Journal {
         numbers.put(GradientStage.TOKENS, StepMetrics.tokensSoFar(lines, sums));
         numbers.putAll(memory.resident());
         StepMetrics.addLogged(experience.batch(), numbers);
+        experience.batch().forEach(group -> brokenTools.add(group.logged()));
         checkpoints.consumed(step, experience, versions);
         end(new Ending(new Unsaved(step, policies, experience.states()), experience.findings(), numbers, null));
     }
