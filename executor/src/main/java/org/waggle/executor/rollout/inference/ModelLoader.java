@@ -65,7 +65,8 @@ public record ModelLoader(Storage storage) {
                 new Model(spec, model.weights(), model.base(), hints),
                 precision(source),
                 trained.columns(),
-                trained.limits().orElse(null));
+                trained.limits().orElse(null),
+                found.run().isPresent());
     }
 
     /**
