@@ -2,13 +2,14 @@
 
 import base64
 import json
+import subprocess
 import threading
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
 import pytest
 import waggle
-from huggingface_hub import ModelCard, constants
+from huggingface_hub import HfApi, ModelCard, constants
 from waggle.trl import SFTConfig, SFTTrainer
 
 TINY = Path(__file__).parents[2] / "executor/src/test/resources/golden/models/llama-tied"
@@ -42,8 +43,10 @@ class Hub(BaseHTTPRequestHandler):
                 return [{"type": "file", "path": name, "size": len(data), "oid": "0"} for name, data in hub.files.items()]
             case ["preupload", _]:
                 modes = {True: "lfs", False: "regular"}
-                paths = [file["path"] for file in json.loads(body)["files"]]
-                return {"files": [{"path": p, "uploadMode": modes[p.endswith("tensors")], "shouldIgnore": False} for p in paths]}
+                asked = json.loads(body)
+                ignored = tuple(line[1:] for line in asked.get("gitIgnore", "").splitlines() if line.startswith("/"))
+                files = [{"path": file["path"], "shouldIgnore": file["path"].startswith(ignored)} for file in asked["files"]]
+                return {"files": [file | {"uploadMode": modes[file["path"].endswith("tensors")]} for file in files]}
             case [*_, "objects", "batch"]:
                 objects = json.loads(body)["objects"]
                 return {"objects": [one | {"actions": {"upload": {"href": f"{hub.url}/lfs/{one['oid']}"}}} for one in objects]}
@@ -102,6 +105,24 @@ def test_the_model_and_its_card_replace_an_earlier_upload(hub, tmp_path):
     assert (card.library_name, card.base_model, card.datasets) == ("peft", None, ["me/rows"])
     assert card.tags == ["waggle", "sft", "mine"]
     assert not [file for file in tmp_path.rglob("*") if file.is_file() and TOKEN.encode() in file.read_bytes()]
+
+
+@pytest.mark.usefixtures("spark")
+def test_an_upload_or_a_commit_of_output_dir_leaves_out_the_runs(hub, tmp_path):
+    (output := tmp_path / "tuned").mkdir()
+    (output / ".gitignore").write_text("*.log")
+    trainer(tmp_path, hub_strategy="end").train()
+    # As if an earlier release had left it.
+    (output / "run").rename(output / "run-2")
+    trainer(tmp_path, hub_strategy="end").train()
+
+    HfApi(token=TOKEN).upload_folder(repo_id="me/tuned", folder_path=output)
+    subprocess.run(["git", "init", "-q"], cwd=output, check=True)
+    added = subprocess.check_output(["git", "ls-files", "--others", "--exclude-standard"], cwd=output, text=True).split()
+
+    assert (output / ".gitignore").read_text() == "*.log\n/run/\n/run-2/\n/run-3/\n"
+    assert {path.partition("/")[0] for path in [*hub.files, *added]} == {".gitignore", "checkpoint-1"}
+    assert "checkpoint-1/adapter_model.safetensors" in hub.files
 
 
 @pytest.mark.usefixtures("spark")

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import os
 import tempfile
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
@@ -72,6 +72,13 @@ class Folder:
         """Replaces a JSON file."""
         with self.adding() as local:
             (local / name).write_text(json.dumps(value, indent=2, sort_keys=True, default=float) + "\n")
+
+    def ignore(self, names: Iterable[str]) -> None:
+        """Adds folders in it to its .gitignore, which the Hub obeys too, but only at the root of an upload."""
+        text = _transfer.read(any_session(), (self / ".gitignore").uri)
+        if lines := [line for name in names if (line := f"/{name}/".encode()) not in text.splitlines()]:
+            with self.adding() as local:
+                (local / ".gitignore").write_bytes(b"".join(line + b"\n" for line in text.splitlines() + lines))
 
     def delete(self, name: str) -> None:
         """Deletes a file or a whole folder in it."""
