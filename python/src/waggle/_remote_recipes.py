@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import glob
+import hashlib
 import os
 import re
 import sys
@@ -75,9 +76,9 @@ def _on_server(spark: SparkSession, value: dict[str, Any]) -> str:
         entries = [text] if os.path.exists(text) else glob.glob(text)
     else:
         entries = [text] if os.path.isfile(text) and Path(text).suffix else []
-    # An absolute path that both machines have is on storage that they share.
-    if entries and not (os.path.isabs(text) and _server_has(spark, entries[0])):
-        return _uploaded(spark, text, entries)
+    files = [file for entry in entries for file in visible_files(Path(os.path.abspath(entry)), _FOLDER_DEPTH)]
+    if entries and not (os.path.isabs(text) and _server_has(spark, entries[0]) and _is_shared(spark, text, files)):
+        return _uploaded(spark, text, files)
     return absolute(spark, text) if is_data and _server_has(spark, text) else text
 
 
@@ -85,8 +86,28 @@ def _server_has(spark: SparkSession, text: str) -> bool:
     return bool(text) and ":" not in text and bool(call(spark, "files.exists", absolute(spark, text)))
 
 
-def _uploaded(spark: SparkSession, text: str, entries: list[str]) -> str:
-    files = [file for entry in entries for file in visible_files(Path(os.path.abspath(entry)), _FOLDER_DEPTH)]
+def _is_shared(spark: SparkSession, text: str, files: list[Path]) -> bool:
+    """Returns whether a path means the same files on the server. Only those that have another time there are read."""
+    stamps = call(spark, "files.stamps", text, _FOLDER_DEPTH)
+
+    def is_same(file: Path) -> bool:
+        own, (size, time) = file.stat(), stamps.get(str(file), (None, None))
+        return own.st_size == size and (int(own.st_mtime) == time or _sha256(file) == call(spark, "files.sha256", str(file)))
+
+    # Shared storage may have files that only the server can read.
+    is_closed = os.path.exists(text) and not os.access(text, os.R_OK)
+    return is_closed or (all(map(os.path.exists, stamps)) and all(map(is_same, files)))
+
+
+def _sha256(file: Path) -> str:
+    digest = hashlib.sha256()
+    with file.open("rb") as content:
+        while part := content.read(1 << 20):
+            digest.update(part)
+    return digest.hexdigest()
+
+
+def _uploaded(spark: SparkSession, text: str, files: list[Path]) -> str:
     size = sum(file.stat().st_size for file in files)
     root = call(spark, "files.reserve", size)
     print(f"uploading {text} ({size / 2**20:,.1f} MiB)", file=sys.stderr)

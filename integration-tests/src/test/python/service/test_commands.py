@@ -1,11 +1,13 @@
 """The commands of a client that has no Java."""
 
 import json
+import os
 import re
 import socket
 from pathlib import Path
 
 import pytest
+from waggle._remote_recipes import _on_server
 
 from service.training import ROWS
 from support.cli import from_jsonl, run, to_jsonl
@@ -85,3 +87,22 @@ def test_a_server_that_is_not_there_is_reported(shell):
     with socket.socket() as unused:
         unused.bind(("127.0.0.1", 0))
         assert "it does not answer" in shell("runs", url=f"sc://127.0.0.1:{unused.getsockname()[1]}", code=2)
+
+
+def test_an_absolute_path_is_uploaded_unless_the_server_has_the_same_files(spark, server, project):
+    def is_uploaded(path):
+        return _on_server(spark, {"key": "task.path", "text": str(path), "isModel": False}) != str(path)
+
+    ours, theirs = project / "data", server.seen(project / "data")
+    for folder in (ours, theirs):
+        (folder / "day=1").mkdir(parents=True)
+        (folder / "day=1/a.jsonl").write_text('{"label": 0}')
+    os.utime(theirs / "day=1/a.jsonl", (0, 0))
+    paths = [ours, ours / "*/*.jsonl", ours / "day=1/a.jsonl"]
+    assert [*map(is_uploaded, paths)] == [False, False, False]
+
+    (theirs / "day=1/b.jsonl").write_text('{"label": 0}')
+    assert [*map(is_uploaded, paths)] == [True, True, False]
+
+    (ours / "day=1/a.jsonl").write_text('{"label": 1}')
+    assert is_uploaded(ours / "day=1/a.jsonl")

@@ -4,8 +4,14 @@ import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.commons.codec.digest.DigestUtils;
 import org.apache.hadoop.fs.FSDataInputStream;
+import org.apache.hadoop.fs.FileStatus;
+import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.SparkContext;
 import org.waggle.common.storage.JsonLinesLog;
@@ -55,6 +61,38 @@ record FileCalls(Caller caller) {
         return caller.storage().list(caller.path(folder)).stream()
                 .map(status -> status.getPath().getName())
                 .toList();
+    }
+
+    /** Returns the size and the time in seconds of each file at or below a path or a pattern, without hidden ones. */
+    Map<String, List<Long>> stamps(String pattern, int depth) {
+        Path path = caller.path(pattern);
+        FileSystem files = caller.storage().fileSystem(path);
+        FileStatus[] entries = Storage.reading(
+                path, () -> exists(pattern) ? new FileStatus[] {files.getFileStatus(path)} : files.globStatus(path));
+        return Stream.ofNullable(entries)
+                .flatMap(Stream::of)
+                .flatMap(entry -> visible(entry, depth))
+                .collect(Collectors.toMap(
+                        file -> file.getPath().toUri().getPath(),
+                        file -> List.of(file.getLen(), file.getModificationTime() / 1000)));
+    }
+
+    private Stream<FileStatus> visible(FileStatus entry, int depth) {
+        if (!entry.isDirectory()) {
+            return Stream.of(entry);
+        }
+        return caller.storage().list(entry.getPath()).stream()
+                .filter(child -> depth > 0 && !child.getPath().getName().startsWith("."))
+                .flatMap(child -> visible(child, depth - 1));
+    }
+
+    String sha256(String path) {
+        Path file = caller.path(path);
+        return Storage.reading(file, () -> {
+            try (FSDataInputStream in = caller.storage().fileSystem(file).open(file)) {
+                return DigestUtils.sha256Hex(in);
+            }
+        });
     }
 
     /** Returns fewer bytes than {@code length} only at the end of the file. */
