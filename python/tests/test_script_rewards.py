@@ -13,7 +13,8 @@ from pathlib import Path
 
 import pytest
 import waggle
-from waggle._fingerprints import mentions, shares_results, shares_state
+from waggle._fingerprints import mentions, share_results, shares_state
+from waggle._reward_process import need_script
 from waggle.trl import GRPOConfig, GRPOTrainer, TrainerCallback
 
 BASE = str(Path(__file__).parents[2] / "driver/src/test/resources/reward-models/base")
@@ -235,6 +236,8 @@ def test_a_reward_is_tied_to_tools_by_what_they_share():
     assert shares_state(lambda completions: [count], [tool])
     assert not shares_state(lambda completions: own.append(re.escape("")), [tool])
     prices = {"tea": 3}
-    assert not shares_results(lambda completions: prices, [lambda completions: prices])
+    assert not share_results([lambda completions: prices, lambda completions: prices])
+    readers = [lambda completions: calls, lambda completions: len(calls)]
+    assert need_script(readers, []) and not need_script(readers, [tool])
     assert mentions(lambda **keys: keys["environments"], "environments")
     assert not mentions(lambda completions, **keys: own, "environments")

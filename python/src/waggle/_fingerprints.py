@@ -11,6 +11,7 @@ import dis
 import enum
 import functools
 import hashlib
+import itertools
 import re
 import sys
 import sysconfig
@@ -61,18 +62,20 @@ def mentions(function: Any, word: str) -> bool:
 
 def shares_state(function: Any, others: Sequence[Any]) -> bool:
     """Returns whether a function uses an object that may change, or a variable that is assigned, together with other code."""
-    return _shares(function, others, _may_change)
+    return bool(others) and _shares(_walked(function), _walked(list(others)), _may_change)
 
 
-def shares_results(function: Any, others: Sequence[Any]) -> bool:
-    """As `shares_state`, but counts only the objects that are surely there to be filled: empty collections."""
-    return _shares(function, others, lambda value: isinstance(value, list | dict | set | deque) and not value)
+def share_results(functions: Sequence[Any]) -> bool:
+    """As `shares_state` for any two functions, but counts only the objects that are surely there to be filled."""
+    walks = [*map(_walked, functions)] if len(functions) > 1 else []
+    return any(_shares(one, other, _is_empty_collection) for one, other in itertools.combinations(walks, 2))
 
 
-def _shares(function: Any, others: Sequence[Any], counts: Callable[[Any], bool]) -> bool:
-    if not others:
-        return False
-    own, theirs = _walked(function), _walked(list(others))
+def _is_empty_collection(value: Any) -> bool:
+    return isinstance(value, list | dict | set | deque) and not value
+
+
+def _shares(own: _Walk, theirs: _Walk, counts: Callable[[Any], bool]) -> bool:
     objects = {id(value) for value in own.values() if counts(value)}
     is_assigned = own.loaded & theirs.assigned or own.assigned & theirs.loaded
     return bool(is_assigned) or any(id(value) in objects for value in theirs.values())

@@ -9,11 +9,11 @@ from typing import Any
 from pyspark.sql import SparkSession
 
 from waggle._environments import Environment
-from waggle._fingerprints import shares_results, shares_state
+from waggle._fingerprints import shares_state
 from waggle._functions import Bundle
 from waggle._keys import Spelling, as_json, common_override
 from waggle._messages import KEYWORD
-from waggle._reward_process import Placement
+from waggle._reward_process import Placement, need_script
 from waggle._rewards import channels, functions, named_weights
 from waggle._transport import call
 from waggle.errors import Error
@@ -88,8 +88,7 @@ def _with_step_size(params: Mapping[str, Any], method_defaults: Callable[[], dic
 def _entries(reward: Any, environment: Environment, placement: Placement) -> tuple[dict[str, Any], Any]:
     """Returns the recipe's rewards and environment. With one file, they run in one process, as they do in TRL."""
     own = list(functions(reward).values())
-    # Only the script calls them in their order, and with one copy of their variables.
-    if any(shares_results(function, own[:index]) for index, function in enumerate(own)):
+    if placement.process == "auto" and not placement.prefers_script and need_script(own, placement.environment):
         placement = replace(placement, prefers_script=True)
     if not environment.has_code:
         return channels(reward, placement.folder, placement), environment.environment

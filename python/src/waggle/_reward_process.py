@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from waggle._fingerprints import mentions, shares_state
+from waggle._fingerprints import mentions, share_results, shares_state
 from waggle._functions import Pickle, reward_name
 from waggle._params import ArgumentError
 
@@ -19,6 +19,27 @@ def checked(process: Any) -> str:
     if process not in CHOICES:
         raise ArgumentError(f'Invalid reward_process: {process!r} (must be "auto", "script" or "executors")')
     return str(process)
+
+
+def need_script(functions: Iterable[Any], environment: Sequence[Any]) -> bool:
+    """Returns whether rewards pass results to each other. Only the script calls them in order, with one copy of a variable.
+
+    Those that are tied to tools or an environment do not count, since they share the process of that code.
+    """
+    free = [one for one in functions if not (environment and (mentions(one, "environments") or shares_state(one, environment)))]
+    return share_results(free)
+
+
+def check_submitted(process: str, functions: Mapping[str, Any], environment: Sequence[Any]) -> None:
+    """Raises ArgumentError if rewards need the script, which a submitted run does not wait for."""
+    if process == "script":
+        raise ArgumentError('Invalid reward_process: "script" (a submitted run does not wait for its script; use fit)')
+    if process == "auto" and need_script(functions.values(), environment):
+        raise ArgumentError(
+            f"Cannot submit the rewards {', '.join(functions)}: some pass results to each other in a variable, and on the"
+            " executors each has its own copy (use fit, or join them in one function; for a mere cache, set"
+            ' reward_process="executors")'
+        )
 
 
 @dataclass(frozen=True)

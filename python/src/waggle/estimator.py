@@ -310,8 +310,9 @@ class Method(Estimator[Model], CommonSettings, AssignableParams, SavedParams):
             )
         if not isinstance(priority := plain(priority), int) or abs(priority) >= 2**31:
             raise ArgumentError(f"Invalid priority: {priority!r} (must be an integer of 32 bits)")
-        if self._values().get("reward_process") == "script":
-            raise ArgumentError('Invalid reward_process: "script" (a submitted run does not wait for its script; use fit)')
+        values = self._values()
+        functions = _rewards.functions(values.get("reward"))
+        _reward_process.check_submitted(values.get("reward_process", "auto"), functions, Environment.taken_from(values).members)
         # A classic session's JVM reads the code later.
         scratch = tempfile.mkdtemp(prefix="waggle-code-")
         atexit.register(shutil.rmtree, scratch, ignore_errors=True)

@@ -62,6 +62,21 @@ def test_a_repeated_request_starts_nothing_twice(spark, monkeypatch):
     assert (len(listed()), len(calls)) == (before + 1, 2)
 
 
+def test_rewards_that_pass_results_are_fitted_in_the_script_and_cannot_be_submitted(spark):
+    verdicts = {}
+
+    def writes(completions, **_):
+        verdicts.update(dict.fromkeys(completions, 2.0))
+        return [0.0] * len(completions)
+
+    def reads(completions, **_):
+        return [verdicts.get(completion, 0.0) for completion in completions]
+
+    with pytest.raises(waggle.Error, match="Cannot submit the rewards writes, reads: some pass results"):
+        trainer([writes, reads]).submit(ROWS)
+    assert rewards(trainer([writes, reads]).fit(ROWS)) == {2}
+
+
 def test_a_fit_goes_on_when_its_connection_is_lost(spark, gate, monkeypatch):
     call = Connection.call
 
