@@ -14,8 +14,8 @@ from pathlib import Path
 import pytest
 import waggle
 from waggle._fingerprints import fingerprint
-from waggle.trl import GRPOConfig, GRPOTrainer
-from waggle.trl._stored_inputs import digest
+from waggle.trl import GRPOConfig, GRPOTrainer, SFTConfig, SFTTrainer
+from waggle.trl._stored_inputs import hashes_of
 
 BASE = str(Path(__file__).parents[2] / "driver/src/test/resources/reward-models/base")
 PROMPTS = [{"prompt": f"{n} and one is"} for n in range(4)]
@@ -102,11 +102,34 @@ def test_a_dataframes_digest_depends_on_its_rows_alone(spark):
         return spark.createDataFrame(rows, "`a.b` string, c string, d map<string, int>")
 
     rows = [(str(n), None, {"k": n}) for n in range(6)]
-    own = digest(table(rows))
+    own = hashes_of(table(rows))
 
-    assert digest(table(random.Random(1).sample(rows, 6)).repartition(3).select("d", "c", "`a.b`")) == own
-    assert digest(table([(None, "0", {"k": 0}), *rows[1:]])) != own
-    assert digest(table([*rows, rows[0], rows[0]])) != own
+    assert hashes_of(table(random.Random(1).sample(rows, 6)).repartition(3).select("d", "c", "`a.b`")) == own
+    assert hashes_of(table([(None, "0", {"k": 0}), *rows[1:]])) != own
+    assert hashes_of(table([*rows, rows[0], rows[0]])).digest != own.digest
+    assert hashes_of(table(rows[:2])).total + hashes_of(table(rows[2:])).total == own.total
+
+
+def test_a_trl_script_resumes_with_another_split_of_its_rows_but_not_with_other_rows(spark, tmp_path, capsys):
+    def train(steps, rows, held_out, **fields):
+        args = SFTConfig(tmp_path, max_steps=steps, bf16=False, **fields)
+        texts = [[{"text": f"{n} and one"} for n in part] for part in (rows, held_out)]
+        return SFTTrainer(BASE, args, train_dataset=texts[0], eval_dataset=texts[1]).train(steps > 1).global_step
+
+    train(1, [0, 1, 2], [3])
+
+    assert train(2, [3, 1, 0], [2]) == 2
+    assert "keeps the split that it started with" in capsys.readouterr().out
+    for rows, held_out in (([0, 1, 4], [3]), ([0, 1, 4], [2])):
+        with pytest.raises(waggle.Error, match=r'(?s)allow_warnings="changed-data-ignored".*train_dataset is not the one'):
+            train(3, rows, held_out)
+    assert not (tmp_path / "checkpoint-3").exists()
+
+    # An earlier release cannot tell another split from other rows.
+    file = tmp_path / "run/.trl-settings.json"
+    file.write_text(json.dumps({key: value for key, value in json.loads(file.read_text()).items() if key != "pooled"}))
+    assert train(3, [3, 1, 0], [2]) == 3
+    assert "cannot tell whether train_dataset, eval_dataset changed" in capsys.readouterr().out
 
 
 @pytest.mark.slice
@@ -118,7 +141,8 @@ def test_a_trl_script_hears_exactly_what_changed(spark, tmp_path, monkeypatch, c
 
     def trainer(table, rewards, model=BASE):
         sizes = {"max_steps": 1, "per_device_train_batch_size": 2, "num_generations": 2, "max_completion_length": 2}
-        return GRPOTrainer(model, rewards, GRPOConfig(tmp_path / "out", bf16=False, **sizes), train_dataset=table)
+        args = GRPOConfig(tmp_path / "out", bf16=False, allow_warnings=["changed-data-ignored"], **sizes)
+        return GRPOTrainer(model, rewards, args, train_dataset=table)
 
     table = spark.createDataFrame(PROMPTS)
     trainer(table, length).train()

@@ -56,7 +56,7 @@ def test_checkpoints_resume_and_a_rerun_loses_nothing(tmp_path):
 
     with pytest.raises(waggle.Error, match="seed was 42, and is now 1"):
         trainer(seed=1).train(resume_from_checkpoint=True)
-    second = trainer()
+    second = trainer(allow_warnings=["changed-data-ignored"])
     second.train_dataset = TEXTS[1:]
     with pytest.warns(UserWarning, match="train_dataset is not the one that .* started with"):
         assert second.train(resume_from_checkpoint=tmp_path / "checkpoint-2").global_step == 3

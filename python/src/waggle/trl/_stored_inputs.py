@@ -1,6 +1,6 @@
 """Tells a resuming script which of its datasets and functions the run ignores in favor of the stored ones.
 
-Other data are no error, so that a script with an unseeded split can still resume.
+The JVM stops the resume at these warnings, unless they are allowed by name.
 """
 
 from __future__ import annotations
@@ -9,7 +9,7 @@ import hashlib
 import json
 import os
 from collections.abc import Container, Mapping
-from typing import Any
+from typing import Any, NamedTuple
 
 from pyspark.sql import DataFrame, functions
 
@@ -34,11 +34,13 @@ _REMEDY = "pass the checkpoint as model instead of resuming"
 
 def record(plan: Plan) -> dict[str, Any]:
     """Returns what a new run must remember. The run itself stores the fingerprints of its functions."""
-    data = {name: digest(plan.given.get(name)) for name in _DATASETS}
+    hashes = {name: hashes_of(plan.given.get(name)) for name in _DATASETS}
+    data = {name: one.digest for name, one in hashes.items()}
     if (formatting := plan.given.get("formatting_func")) is not None:
         data["formatting_func"] = _hashed(fingerprint("formatting_func", formatting)["parts"])
     code = {name: _names(plan.given.get(name)) for name in _CODE}
-    return {"data": data, "code": code, "collated": plan.collation.digest() if plan.collation else ""}
+    pooled = f"{sum(one.total for one in hashes.values()):x}"
+    return {"data": data, "pooled": pooled, "code": code, "collated": plan.collation.digest() if plan.collation else ""}
 
 
 def warn_of_changes(run: Folder, stored: Mapping[str, Any], plan: Plan, model: str, adopted: Container[str]) -> None:
@@ -54,11 +56,18 @@ def warn_of_changes(run: Folder, stored: Mapping[str, Any], plan: Plan, model: s
     """
     _require_model(run, stored["model"], model)
     now = record(plan)
+    # An earlier release did not record whether the rows are the same.
+    is_pooled = "pooled" in stored
     stored, unknown = _migration.trl_inputs(stored, now)
+    is_split_anew = _is_split_anew(stored, now)
+    if is_split_anew and is_pooled:
+        print(f"note: the same rows are now split differently; {run} keeps the split that it started with")
     for name in dict.fromkeys([*now["data"], *stored["data"]]):
         before, after = stored["data"].get(name), now["data"].get(name)
         if before and after and before.startswith(_SPARK) != after.startswith(_SPARK):
             unknown.append(name)
+        elif is_split_anew and name in _DATASETS:
+            unknown += [] if is_pooled else [name]
         elif before != after:
             _warn_of_data(f"{name} is not the one that {run} started with")
     # A collator is compared by its effect, which other rows would change too.
@@ -74,8 +83,14 @@ def warn_of_changes(run: Folder, stored: Mapping[str, Any], plan: Plan, model: s
         )
 
 
+def _is_split_anew(stored: Mapping[str, Any], now: Mapping[str, Any]) -> bool:
+    """Returns whether rows have only moved between the two datasets, as an unseeded train_test_split moves them."""
+    pairs = [(stored["data"].get(name), now["data"][name]) for name in _DATASETS]
+    return stored["pooled"] == now["pooled"] and all(before and after and before != after for before, after in pairs)
+
+
 def _warn_of_data(change: str) -> None:
-    message = f"{change}. Unlike in TRL, it is ignored, and the run continues on its stored rows (to use it, {_REMEDY})"
+    message = f"{change}. Unlike in TRL, resuming would ignore it, and use the stored rows (to use it, {_REMEDY})"
     warn(RunWarning("changed-data-ignored", message))
 
 
@@ -128,20 +143,34 @@ def _name(one: Any) -> str:
     return reward_name(one) if callable(one) else json.dumps(one, default=repr, sort_keys=True)
 
 
-def digest(dataset: Any) -> str | None:
-    """Returns a hash of the rows, whatever their order and partitioning. A Spark DataFrame is computed for it."""
+class Hashes(NamedTuple):
+    """Two hashes of a dataset's rows, whatever their order and partitioning.
+
+    Attributes:
+        total: Adds up over datasets, so the sum does not depend on how rows are divided among them.
+    """
+
+    digest: str | None
+    total: int
+
+
+def hashes_of(dataset: Any) -> Hashes:
+    """Hashes a dataset, or a dict of them. A Spark DataFrame is computed for it."""
     if dataset is None:
-        return None
+        return Hashes(None, 0)
     if isinstance(dataset, Mapping):
-        digests = {str(name): digest(one) for name, one in dataset.items()}
-        return (_SPARK if any(map(is_distributed, dataset.values())) else "") + _hashed(digests)
+        parts = {str(name): hashes_of(one) for name, one in dataset.items()}
+        digest = _hashed({name: one.digest for name, one in parts.items()})
+        kind = _SPARK if any(map(is_distributed, dataset.values())) else ""
+        return Hashes(kind + digest, sum(one.total for one in parts.values()))
     if is_distributed(dataset):
-        return _SPARK + _of_table(data_frame(dataset))
+        return _of_table(data_frame(dataset))
     rows = (repr(sorted(row.items(), key=lambda item: str(item[0]))) for row in local_rows(with_encoded_images(dataset)))
-    return hashlib.sha256(b"".join(sorted(hashlib.sha256(row.encode()).digest() for row in rows))).hexdigest()
+    each = sorted(hashlib.sha256(row.encode()).digest() for row in rows)
+    return Hashes(hashlib.sha256(b"".join(each)).hexdigest(), sum(int.from_bytes(one, "big") for one in each))
 
 
-def _of_table(table: DataFrame) -> str:
+def _of_table(table: DataFrame) -> Hashes:
     """Hashes each row as JSON, because Spark's hash refuses maps and skips nulls. The sum of decimals is exact."""
     names = table.columns
     numbered = table.toDF(*(f"c{index}" for index in range(len(names))))
@@ -149,7 +178,8 @@ def _of_table(table: DataFrame) -> str:
     row = functions.struct(*(numbered[f"c{index}"].alias(f"c{place}") for place, (index, _) in enumerate(ordered)))
     text = functions.to_json(row, {"timeZone": "UTC"})
     (totals,) = numbered.agg(functions.count("*"), functions.sum(functions.xxhash64(text).cast("decimal(20,0)"))).collect()
-    return _hashed([sorted(names), *map(str, totals)])
+    total = totals[0] * int(_hashed(sorted(names)), 16) + int(totals[1] or 0)
+    return Hashes(_SPARK + _hashed([sorted(names), *map(str, totals)]), total)
 
 
 def _hashed(value: Any) -> str:

@@ -169,8 +169,8 @@ class Trainer(Outputs, metaclass=_TrainerType):
 
         Args:
             resume_from_checkpoint: True for the latest checkpoint in output_dir, or a checkpoint-N folder. The run
-                continues with the script's current functions and its stored data, and warns if either has changed. Its length
-                may change, and settings that do not affect what it learns, such as save_steps.
+                continues with the script's current functions and its stored data, and stops if it is given other rows. Its
+                length may change, and settings that do not affect what it learns, such as save_steps.
         """
         with collected(Collector(self._shown)), tempfile.TemporaryDirectory() as pickles:
             return self._train(resume_from_checkpoint, pickles)

@@ -132,7 +132,8 @@ def test_training_with_the_completion_only_collator_agrees_and_resumes(sft, toke
     same = sft(collator, CHATS, num_train_epochs=4, **STRICT)
     assert "labels" in same.train_dataset[0]
     assert same.train(resume_from_checkpoint=True).global_step == 4
-    with pytest.warns(RunWarning, match="data_collator gives other tokens or labels than when"):
+    changed = "data_collator gives other tokens or labels than when"
+    with pytest.warns(RunWarning, match=changed), pytest.raises(waggle.Error, match=changed):
         sft(DataCollatorForCompletionOnlyLM(ASSISTANT, tokenizer=tokenizer), CHATS, num_train_epochs=5, use_cpu=False).train(True)
 
 

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.waggle.driver.observe.status.LatestAttempt;
 
 /** What {@code train --resume auto} says when the files of a run have changed. */
 @Tag("slow")
@@ -47,6 +48,15 @@ class ChangedInputsIT {
         Files.write(folder.resolve("test.jsonl"), sums(7, 9));
         Files.writeString(folder.resolve("own.py"), REWARD.formatted(1));
         Files.writeString(folder.resolve("plain.py"), REWARD.formatted(1));
+        Waggle.Outcome finished = restart();
+        assertThat(finished.code()).isEqualTo(2);
+        assertThat(finished.err())
+                .contains("has finished with other data or code", "test.jsonl has changed", "own.py or a module");
+        assertThat(restart("--allow-warnings=changed-data-ignored,changed-code-ignored")
+                        .code())
+                .isZero();
+
+        interrupt();
         assertThat(changes())
                 .satisfiesExactly(
                         data -> assertThat(data)
@@ -64,6 +74,7 @@ class ChangedInputsIT {
         assertThat(resume("--allow-warnings=changed-code-ignored").code()).isZero();
 
         Files.writeString(folder.resolve("data/b.jsonl"), "{broken");
+        interrupt();
         assertThat(changes().findFirst().orElseThrow()).contains("may have changed, and cannot be read now", "b.jsonl");
     }
 
@@ -77,10 +88,24 @@ class ChangedInputsIT {
         return Waggle.spark("local[1]", "train", "--resume=" + folder.resolve("run"), option);
     }
 
+    /** Leaves the run as a driver does that is killed before its first checkpoint. */
+    private void interrupt() throws IOException {
+        Files.move(
+                folder.resolve("run/checkpoints"),
+                Files.createTempDirectory(folder, "lost").resolve("all"));
+        Path attempt = folder.resolve("run/" + LatestAttempt.FILE);
+        Files.writeString(attempt, Files.readString(attempt).replace("finished", "running"));
+    }
+
+    private Waggle.Outcome restart(String... options) {
+        Stream<String> command =
+                Stream.of("train", folder + "/recipe.yaml", "--resume=auto", "--run=" + folder.resolve("run"));
+        return Waggle.spark(
+                "local[1]", Stream.concat(command, Stream.of(options)).toArray(String[]::new));
+    }
+
     private Stream<String> changes() {
-        String recipe = folder.resolve("recipe.yaml").toString();
-        String run = folder.resolve("run").toString();
-        Waggle.Outcome outcome = Waggle.spark("local[1]", "train", recipe, "--resume", "auto", "--run", run);
+        Waggle.Outcome outcome = restart();
         assertThat(outcome.code()).as(outcome.err()).isZero();
         return outcome.out().lines().filter(line -> line.matches("(hint|note): .*changed.*"));
     }

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.driver.observe.metrics.MetricsLine;
+import org.waggle.driver.observe.status.LatestAttempt;
 import org.waggle.integration.Waggle.Outcome;
 
 /** Runs the jobs of the exploration plugin through the command line, on the user's Python code. */
@@ -132,7 +133,11 @@ class JobsIT {
         String root = run.root().toString();
         assertThat(Waggle.spark(SharedSpark.MASTER, "train", "--resume", root).err())
                 .contains("mine.py or a module that it imports has changed", "--resume auto");
-        Outcome restarted = Waggle.spark(SharedSpark.MASTER, "train", recipe, "--run", root, "--resume=auto");
+        String[] restart = {"train", recipe, "--run", root, "--resume=auto"};
+        assertThat(Waggle.spark(SharedSpark.MASTER, restart).err()).contains("has finished with other data or code");
+        Path attempt = run.root().resolve(LatestAttempt.FILE);
+        Files.writeString(attempt, Files.readString(attempt).replace("finished", "running"));
+        Outcome restarted = Waggle.spark(SharedSpark.MASTER, restart);
         assertThat(restarted.code()).as(restarted.err()).isZero();
     }
 

@@ -202,9 +202,9 @@ public enum WarningKind {
 
     // Resuming
     CHANGED_DATA_IGNORED(
-            "A dataset now has other rows than when the run started. A resumed run always continues with its snapshot. To train on the new rows, start another run, from this run's model if you like."),
+            "A dataset now has other rows than when the run started. A resumed run always continues with its snapshot, so this stops a `waggle.trl` script that passes other rows, and `--resume auto` of a finished run. To train on the new rows, start another run, from this run's model if you like. To keep the stored rows, allow this warning."),
     CHANGED_CODE_IGNORED(
-            "A reward, a tool or an environment was edited or replaced after the run stored its code. This stops a resume too, except for `--resume auto` and the restarts of a server, which keep the stored code. To use the new code, pass it to `waggle.resume`, or its file to `waggle train --resume RUN --reward`. To keep the stored code, allow this warning."),
+            "A reward, a tool or an environment was edited or replaced after the run stored its code. This stops a resume too, except for `--resume auto` of an unfinished run and the restarts of a server, which keep the stored code. To use the new code, pass it to `waggle.resume`, or its file to `waggle train --resume RUN --reward`. To keep the stored code, allow this warning."),
     CHANGED_CODE_USED(
             "A function of a `waggle.trl` trainer, or a reward that runs in the script, was edited after the run started. The run continues with the new code, and records from which step. To train on one reward throughout, restore it or start another run."),
     RESUMED_WITHOUT_COMPARISON(

@@ -75,21 +75,17 @@ public final class Resumption {
     }
 
     /**
-     * Checks a resume that a user has asked for, who may expect it to use edited code. A restart keeps the stored code.
+     * Checks a resume that a user has asked for, who may expect it to use edited code, or the data that a script
+     * passes. A restart keeps what is stored.
      *
-     * @param console has the warnings of a script that has compared its own functions
-     * @throws RunException if code has changed, and the overrides neither correct it nor allow that
+     * @param console has the warnings of a script that has compared its own functions and datasets
+     * @throws RunException if either has changed, and the overrides neither correct it nor allow that
      */
-    public void requireChosenCode(RunConsole console) {
-        WarningKind kind = WarningKind.CHANGED_CODE_IGNORED;
+    public void requireChosenInputs(RunConsole console) {
         new StoredCode(storage, folder)
                 .edits(corrected, corrections.files())
-                .forEach(edit -> console.record(kind.of(edit), 0));
-        StrictWarnings.require(
-                resumed.warnings(),
-                console.warnings().stream()
-                        .filter(warning -> warning.name().equals(kind.id()))
-                        .toList());
+                .forEach(edit -> console.record(WarningKind.CHANGED_CODE_IGNORED.of(edit), 0));
+        StrictWarnings.requireNothingIgnored("Cannot resume the run", resumed.warnings(), console.warnings());
     }
 
     /**

@@ -77,6 +77,14 @@ final class JobLauncher implements Launcher<JobRecipe> {
     }
 
     @Override
+    public void requireSameInputs(JavaSparkContext context, JobRecipe recipe, RunFolder folder, String headline) {
+        List<String> edits = new StoredCode(storage, folder).edits(recipe, Set.of());
+        if (!edits.isEmpty()) {
+            throw RunException.input("%s\n  %s", headline, String.join("\n  ", edits));
+        }
+    }
+
+    @Override
     public String name(JobRecipe recipe) {
         return recipe.name();
     }

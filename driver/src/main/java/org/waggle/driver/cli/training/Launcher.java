@@ -61,6 +61,13 @@ public sealed interface Launcher<R> permits TrainingLauncher, JobLauncher {
     /** Returns a key in which the run in a folder differs from this recipe; empty if it was started with it. */
     Optional<String> difference(R recipe, RunFolder folder);
 
+    /**
+     * Rejects data or code that differ from those of a finished run, whose result would be mistaken for theirs.
+     *
+     * @param headline begins the error
+     */
+    void requireSameInputs(JavaSparkContext context, R recipe, RunFolder folder, String headline);
+
     /** Returns the run's name. */
     String name(R recipe);
 

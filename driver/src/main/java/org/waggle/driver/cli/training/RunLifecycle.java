@@ -15,6 +15,8 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.cli.option.RecipeText;
 import org.waggle.driver.cli.option.SparkOptions;
+import org.waggle.driver.observe.status.RunCatalog;
+import org.waggle.driver.observe.status.RunState;
 import org.waggle.driver.run.resolve.LazySpark;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.train.context.StopSignal;
@@ -46,6 +48,7 @@ record RunLifecycle<R>(Launcher<R> launcher, SparkOptions spark, Duration grace)
         Launcher.Request<R> request = launcher.request(text, parts);
         Storage storage = spark.storage();
         RunFolder folder = folder(storage, request, run);
+        boolean hasFinished = storage.exists(folder.recipe()) && hasFinished(storage, folder);
         try (LazySpark cluster = spark.lazily(request.name())) {
             R recipe;
             if (storage.exists(folder.recipe())) {
@@ -62,7 +65,23 @@ record RunLifecycle<R>(Launcher<R> launcher, SparkOptions spark, Duration grace)
                 } else {
                     request.create(context, recipe, folder);
                 }
+                // An unfinished run goes on with what it stored, since nobody watches a restart.
+                if (hasFinished) {
+                    String headline =
+                            "Cannot reuse %s: it has finished with other data or code, so choose another --run";
+                    launcher.requireSameInputs(
+                            context, recipe, folder, headline.formatted(Storage.shown(folder.root())));
+                }
             });
+        }
+    }
+
+    private static boolean hasFinished(Storage storage, RunFolder folder) {
+        try {
+            return new RunCatalog(storage, folder.root()).status(folder.root()).state() == RunState.FINISHED;
+        } catch (RunException e) {
+            // A restart may mend the damaged files that a list of runs cannot read.
+            return false;
         }
     }
 

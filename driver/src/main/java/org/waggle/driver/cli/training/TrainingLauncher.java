@@ -2,6 +2,7 @@ package org.waggle.driver.cli.training;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
@@ -17,16 +18,19 @@ import org.waggle.common.recipe.yaml.RecipeSecrets;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.spi.Sampler.Request;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.cli.option.RecipeOptions;
 import org.waggle.driver.cli.option.RecipeText;
 import org.waggle.driver.cli.option.SparkOptions;
 import org.waggle.driver.observe.progress.RunConsole;
+import org.waggle.driver.observe.progress.StrictWarnings;
 import org.waggle.driver.report.compare.ArmRunner;
 import org.waggle.driver.run.Resumption;
 import org.waggle.driver.run.RunSetup;
 import org.waggle.driver.run.arms.ArmRuns;
 import org.waggle.driver.run.arms.TunedRun;
 import org.waggle.driver.run.input.ChangedInputs;
+import org.waggle.driver.run.input.StoredCode;
 import org.waggle.driver.run.journal.StepListener;
 import org.waggle.driver.run.memory.estimate.RunMemory;
 import org.waggle.driver.run.resolve.LazySpark;
@@ -44,6 +48,7 @@ final class TrainingLauncher implements Launcher<Recipe> {
     private final Storage storage;
     private final RunConsole console = Launcher.console();
     private Optional<Recipe> created = Optional.empty();
+    private boolean isCompared;
 
     TrainingLauncher(RecipeOptions recipes, SparkOptions spark) {
         this.recipes = recipes;
@@ -59,7 +64,7 @@ final class TrainingLauncher implements Launcher<Recipe> {
     @Override
     public Recipe stored(RunFolder folder, List<String> changes) {
         Resumption resumption = new Resumption(storage, folder, changes);
-        resumption.requireChosenCode(console);
+        resumption.requireChosenInputs(console);
         return resumption.recipe();
     }
 
@@ -81,6 +86,16 @@ final class TrainingLauncher implements Launcher<Recipe> {
     }
 
     @Override
+    public void requireSameInputs(JavaSparkContext context, Recipe recipe, RunFolder folder, String headline) {
+        new ChangedInputs(context, folder).report(recipe, console);
+        isCompared = true;
+        new StoredCode(storage, folder)
+                .edits(recipe, Set.of())
+                .forEach(edit -> console.record(WarningKind.CHANGED_CODE_IGNORED.of(edit), 0));
+        StrictWarnings.requireNothingIgnored(headline, recipe.warnings(), console.warnings());
+    }
+
+    @Override
     public String name(Recipe recipe) {
         return recipe.name();
     }
@@ -98,7 +113,7 @@ final class TrainingLauncher implements Launcher<Recipe> {
 
     @Override
     public String run(JavaSparkContext context, Recipe recipe, RunFolder folder, StopSignal stop, Lease lease) {
-        if (created.isEmpty()) {
+        if (created.isEmpty() && !isCompared) {
             new ChangedInputs(context, folder).report(recipe, console);
         }
         return new TunedRun(context, created.orElse(recipe), folder, console, stop, StepListener.NONE)

@@ -9,6 +9,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.message.Term;
 import org.waggle.common.recipe.WarningsRecipe;
 import org.waggle.common.warning.RunWarning;
+import org.waggle.common.warning.WarningKind;
 
 /** Turns the warnings that a recipe forbids into one error. */
 public final class StrictWarnings {
@@ -21,9 +22,27 @@ public final class StrictWarnings {
      * @throws RunException of kind INPUT, which lists the forbidden warnings, if there are any
      */
     public static void require(WarningsRecipe rule, Collection<RunWarning> warnings) {
-        List<RunWarning> forbidden = warnings.stream()
-                .filter(warning -> rule.forbids(warning.name()))
+        refuse(
+                rule.strict() ? "Stopped by warnings.strict" : "Cannot start the run",
+                rule,
+                warnings.stream().filter(warning -> rule.forbids(warning.name())));
+    }
+
+    /**
+     * Stops at the warnings that a resume would ignore data or code, unless the rule allows them by name.
+     *
+     * @param headline begins the error
+     */
+    public static void requireNothingIgnored(String headline, WarningsRecipe rule, Collection<RunWarning> warnings) {
+        List<String> names = Stream.of(WarningKind.CHANGED_DATA_IGNORED, WarningKind.CHANGED_CODE_IGNORED)
+                .map(WarningKind::id)
+                .filter(name -> !rule.allow().contains(name))
                 .toList();
+        refuse(headline, rule, warnings.stream().filter(warning -> names.contains(warning.name())));
+    }
+
+    private static void refuse(String headline, WarningsRecipe rule, Stream<RunWarning> warnings) {
+        List<RunWarning> forbidden = warnings.toList();
         if (!forbidden.isEmpty()) {
             String names = Stream.concat(
                             rule.allow().stream(), forbidden.stream().map(RunWarning::name))
@@ -33,7 +52,7 @@ public final class StrictWarnings {
                     FailureKind.INPUT,
                     "%s (fix the causes below, or accept them in warnings.allow, as with %s)\n%s"
                             .formatted(
-                                    rule.strict() ? "Stopped by warnings.strict" : "Cannot start the run",
+                                    headline,
                                     Term.ALLOW_WARNINGS.of(names),
                                     String.join("\n", WarningList.lines(forbidden, "  "))));
         }

@@ -100,7 +100,7 @@ final class JobRunner {
     /** A recorded run goes on after it has given way to another, or met a full disk. */
     private String work() {
         boolean hasPrepared = !isNew;
-        boolean mustChooseCode = order.kind() == Order.Kind.RESUME;
+        boolean mustChooseInputs = order.kind() == Order.Kind.RESUME;
         while (true) {
             try (TableViews views = new TableViews(spark)) {
                 if (order.kind() == Order.Kind.EVALUATE) {
@@ -111,10 +111,10 @@ final class JobRunner {
                     disk.await();
                 }
                 keepClientFiles();
-                if (mustChooseCode) {
+                if (mustChooseInputs) {
                     new Resumption(storage, RunFolder.open(storage, job.folder()), order.overrides())
-                            .requireChosenCode(job.console());
-                    mustChooseCode = false;
+                            .requireChosenInputs(job.console());
+                    mustChooseInputs = false;
                 }
                 order.views().forEach(views::add);
                 Supplier<String> training = hasPrepared ? this::resume : prepare(views);
