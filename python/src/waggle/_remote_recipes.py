@@ -92,7 +92,9 @@ def _is_shared(spark: SparkSession, text: str, files: list[Path]) -> bool:
 
     def is_same(file: Path) -> bool:
         own, (size, time) = file.stat(), stamps.get(str(file), (None, None))
-        return own.st_size == size and (int(own.st_mtime) == time or _sha256(file) == call(spark, "files.sha256", str(file)))
+        if own.st_size != size:
+            return False
+        return bool(int(own.st_mtime) == time or _sha256(file) == call(spark, "files.sha256", str(file)))
 
     # Shared storage may have files that only the server can read.
     is_closed = os.path.exists(text) and not os.access(text, os.R_OK)
