@@ -192,6 +192,27 @@ class AmbiguousDataIT {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "language, French, German, would not see column language",
+        "aspect, food, service, would not see column aspect",
+        "is_right, 0, 1, column is_right may mark some as bad",
+        "status, approved, rejected, column status may mark some as bad",
+        "model, small, large,",
+        "sample, 7, 8,"
+    })
+    void sftStopsAtAShortValueThatDecidesTheReply(String column, String one, String other, String refusal)
+            throws IOException {
+        String[] rows = IntStream.range(0, 20)
+                .mapToObj(i -> "{'prompt':'Text %d.','completion':'Reply %d.','%s':'%s'}"
+                        .formatted(100 + i / 2, 200 + i, column, i % 2 == 0 ? one : other))
+                .toArray(String[]::new);
+
+        data.shown(data.file("a.jsonl", rows), "sft");
+
+        assertThat(data.refusals()).hasSize(refusal == null ? 0 : 1).allMatch(text -> text.contains(refusal));
+    }
+
     @Test
     void inferenceJudgesAColumnByItsValuesAsTrainingDoes() {
         Dataset<Row> table = SharedSpark.session()

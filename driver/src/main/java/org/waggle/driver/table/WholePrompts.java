@@ -222,9 +222,7 @@ record WholePrompts(TableInputs inputs, TableColumns table, InferenceModel model
         ColumnSurvey survey = new ColumnSurvey(known);
         for (Row row : rows.takeAsList(SURVEYED_ROWS)) {
             try {
-                survey.add(
-                        CellJson.parsed(JsonNodeFactory.instance.textNode(row.json())),
-                        JsonNodeFactory.instance.objectNode());
+                survey.add(CellJson.parsed(JsonNodeFactory.instance.textNode(row.json())));
             } catch (BadRow e) {
                 // Inference gives this row a reason of its own.
             }

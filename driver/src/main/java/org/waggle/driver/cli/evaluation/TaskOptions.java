@@ -54,6 +54,10 @@ final class TaskOptions {
     private static final String REWARDS = "rewards";
     private static final String USUAL_REWARD = "exact-match";
     private static final int USUAL_PROBLEMS = 256;
+
+    /** A worked solution that is cut off scores 0, and short replies do not pay for the room. */
+    private static final int USUAL_TOKENS = 1024;
+
     private static final String GUIDE = "sampler-reward";
 
     @Option(
@@ -181,6 +185,7 @@ final class TaskOptions {
                 : sampling.settings(
                         spec,
                         model.limitsOfTurns().filter(any -> !hasLabels),
+                        USUAL_TOKENS,
                         spec.text().maxPositions() / 2,
                         1);
         GenerationSettings.of(spec.files()).ignoredByEvaluation(settings).ifPresent(ModelOptions::printHint);

@@ -23,6 +23,7 @@ import org.waggle.common.episode.Trajectory;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Components;
+import org.waggle.common.recipe.resolve.CompletionLimits;
 import org.waggle.common.spi.Sampler;
 import org.waggle.driver.cli.option.EnvironmentOption;
 import org.waggle.driver.cli.option.GenerationOptions;
@@ -185,6 +186,7 @@ public final class GenerateCommand implements Callable<Integer> {
             SamplingSettings settings = sampling.settings(
                     open.policy().spec(),
                     saved.limitsOfTurns().filter(any -> !search.hasLabels()),
+                    CompletionLimits.USUAL_TOKENS,
                     open.remainingContext(problems),
                     search.areGiven() ? 1 : 0);
             open.generation().ignoredBy(settings).ifPresent(ModelOptions::printHint);

@@ -49,10 +49,11 @@ public final class GenerationOptions {
     @Option(
             names = "--max-tokens",
             paramLabel = "N",
-            description = "Maximum completion length in tokens (default: the model's, else 256, limited by the context"
-                    + " length). In an episode, of all turns (default: 1024, at most half the context), and if"
-                    + " stated, of the observations too unless episodes.max-context-tokens is set. A model that"
-                    + " reasons gets 4096 by default. For a diffusion model, the denoising steps.")
+            description =
+                    "Maximum completion length in tokens (default: the model's, else 256 to generate and 1024 to evaluate, limited by the context"
+                            + " length). In an episode, of all turns (default: 1024, at most half the context), and if"
+                            + " stated, of the observations too unless episodes.max-context-tokens is set. A model that"
+                            + " reasons gets 4096 by default. For a diffusion model, the denoising steps.")
     private @Nullable Integer maxTokens;
 
     @Option(
@@ -66,16 +67,18 @@ public final class GenerationOptions {
      * Resolves the sampling settings.
      *
      * @param trained the limits of the model's training, if they apply
+     * @param usualTokens the length for a model that has none of its own, and does not reason
      * @param room the most tokens that a completion gets unless an option says otherwise
      * @param usual temperature if no option sets one and the model does not enable {@code do_sample}
      */
-    public SamplingSettings settings(ModelSpec model, Optional<CompletionLimits> trained, int room, double usual) {
+    public SamplingSettings settings(
+            ModelSpec model, Optional<CompletionLimits> trained, int usualTokens, int room, double usual) {
         GenerationSettings generation = GenerationSettings.of(model.files());
         int length = trained.map(CompletionLimits::maxTokens)
                 .orElseGet(() -> generation
                         .values()
                         .path("max_new_tokens")
-                        .asInt(ReasoningHabit.defaultTokens(model, CompletionLimits.USUAL_TOKENS)));
+                        .asInt(ReasoningHabit.defaultTokens(model, usualTokens)));
         return withLimits(generation, Math.max(1, Math.min(room, length)), trained, usual);
     }
 

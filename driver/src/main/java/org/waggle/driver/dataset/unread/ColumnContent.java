@@ -7,6 +7,7 @@ import java.util.regex.Pattern;
 import org.waggle.driver.dataset.schema.Quote;
 import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.executor.prompt.task.DataFormat;
+import org.waggle.executor.prompt.task.Labels;
 
 /**
  * What the non-empty values of one column hold. Each count is a number of rows.
@@ -17,6 +18,7 @@ import org.waggle.executor.prompt.task.DataFormat;
  * @param sentences those of them with more words than a category or a title has
  * @param lists those of them that list several numbers or texts
  * @param flags booleans, and lists of them
+ * @param verdicts values that pass or fail something, such as 0, yes or rejected
  * @param splits values that name a split, such as {@code test}
  * @param images values that are bytes, or the names of images
  * @param first the first value
@@ -30,6 +32,7 @@ record ColumnContent(
         long sentences,
         long lists,
         long flags,
+        long verdicts,
         long splits,
         long images,
         String first,
@@ -44,6 +47,9 @@ record ColumnContent(
 
     private static final Pattern SPLIT =
             Pattern.compile("(?i)train(ing)?|val(id(ation)?)?|dev|test(ing)?|eval(uation)?|h[eo]ld[-_ ]?out");
+
+    private static final Pattern VERDICT = Pattern.compile(
+            "(?i)-?[01](\\.0)?|[yn]|approved|accepted|rejected|pending|pass(ed)?|fail(ed|ure)?|success|ok|error|wrong|(thumbs.?)?(up|down)");
 
     /** Values that say when and where a row was made, or which one it is. */
     private static final Pattern STAMP =
@@ -71,6 +77,8 @@ record ColumnContent(
                 count(words >= SENTENCE_WORDS),
                 count(texts.size() > 1 && !added.isEmpty()),
                 count(isFlag),
+                count(Labels.isWord(value.asText())
+                        || VERDICT.matcher(value.asText()).matches()),
                 count(SPLIT.matcher(value.asText()).matches()),
                 count(value.equals(Schema.ANY_BINARY) || texts.stream().anyMatch(DataFormat.IMAGES::fits)),
                 Quote.of(Schema.typed(value)),
@@ -91,6 +99,7 @@ record ColumnContent(
                 sentences + later.sentences,
                 lists + later.lists,
                 flags + later.flags,
+                verdicts + later.verdicts,
                 splits + later.splits,
                 images + later.images,
                 first,

@@ -46,6 +46,11 @@ public record ColumnName(List<String> words) {
      */
     private static final Set<String> KINDS_OF_REPLY = set("ground long short best final full raw original normalized"
             + " alternative other wrong incorrect model generated predicted possible accepted");
+    /** Metadata that may also say what is asked for. */
+    private static final Set<String> REQUESTS = set("language lang style level task type kind category topic length");
+
+    private static final Set<String> WRITERS = set("annotator worker agent user writer generator teacher split run");
+
     /** Metadata as long as it is a word or two. */
     private static final Set<String> HEADINGS = set("task title subject");
 
@@ -123,6 +128,11 @@ public record ColumnName(List<String> words) {
                 && words.stream()
                         .allMatch(word ->
                                 REPLIES.contains(word) || TRUTHS.contains(word) || KINDS_OF_REPLY.contains(word));
+    }
+
+    /** Whether it says which row this is or who wrote it, and so differs between two replies to one prompt. */
+    boolean isOrigin() {
+        return (isMetadata() && !REQUESTS.contains(last())) || hasAny(WRITERS);
     }
 
     boolean isHeading() {

@@ -1,6 +1,7 @@
 package org.waggle.driver.dataset.unread;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.Serializable;
 import java.util.Collection;
 import java.util.HashSet;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import org.waggle.common.data.Problem;
 import org.waggle.common.storage.CellJson;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.ColumnPath;
@@ -25,6 +27,7 @@ public final class ColumnSurvey implements Serializable {
     private final Set<String> roles;
     private final Set<String> normalized = new HashSet<>();
     private final Map<String, ColumnContent> contents = new LinkedHashMap<>();
+    private final SharedPrompts shared = new SharedPrompts();
     private long rows;
 
     /** Starts a survey, given the paths of the columns that have a role. */
@@ -42,7 +45,20 @@ public final class ColumnSurvey implements Serializable {
      *
      * @param preview the row's columns that were not decoded
      */
-    public void add(JsonNode row, JsonNode preview) throws BadRow {
+    public void add(JsonNode row, JsonNode preview, Problem problem) throws BadRow {
+        Map<String, JsonNode> unread = surveyed(row, preview);
+        if (!unread.isEmpty()) {
+            shared.add(problem, unread);
+        }
+    }
+
+    /** Adds a row of inference, which has no reply. */
+    public void add(JsonNode row) throws BadRow {
+        surveyed(row, MissingNode.getInstance());
+    }
+
+    /** Counts a row, and returns its unread values by path. */
+    private Map<String, JsonNode> surveyed(JsonNode row, JsonNode preview) throws BadRow {
         rows++;
         Map<String, JsonNode> unread = new LinkedHashMap<>();
         for (JsonNode columns : List.of(row, preview)) {
@@ -54,6 +70,7 @@ public final class ColumnSurvey implements Serializable {
             ReadTexts read = ReadTexts.of(row, roles);
             unread.forEach((path, value) -> merge(path, ColumnContent.of(value, read)));
         }
+        return unread;
     }
 
     private void collect(String path, JsonNode value, JsonNode row, Map<String, JsonNode> unread) {
@@ -85,6 +102,7 @@ public final class ColumnSurvey implements Serializable {
     /** Adds the survey of later rows. */
     public void addAll(ColumnSurvey later) {
         rows += later.rows;
+        shared.addAll(later.shared);
         later.contents.forEach(this::merge);
     }
 
@@ -109,7 +127,7 @@ public final class ColumnSurvey implements Serializable {
         boolean isText = name.isMetadata() && !name.isHeading()
                 ? content.isUsual(content.sentences())
                 : content.isUsual(content.phrases()) || content.isUsual(Math.min(content.lists(), content.marks()));
-        return isText && mayVary;
+        return (isText && mayVary) || (shared.areExplainedBy(path) && !name.isOrigin());
     }
 
     /** Whether a path is a field of metadata or of a reply, or stands beside a field that has a role. */

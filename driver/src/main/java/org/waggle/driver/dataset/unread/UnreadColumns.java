@@ -96,7 +96,8 @@ public record UnreadColumns(
             return Optional.of(WarningKind.AMBIGUOUS_COLUMN.of(unreadReplies(column, content)))
                     .filter(any -> isText || isClassOfText(name, content));
         }
-        if (imitatesEveryCompletion() && (content.isFlag() || (name.isRating() && !name.isMetadata() && !isText))) {
+        if (imitatesEveryCompletion()
+                && (content.verdicts() == content.rows() || (name.isRating() && !name.isMetadata() && !isText))) {
             return Optional.of(WarningKind.AMBIGUOUS_COLUMN.of(
                     "SFT would imitate every row, although column %s may mark some as bad, with values such as %s (select the good rows with SQL; to train on all, set task.columns, now %s)"
                             .formatted(Quote.of(column), content.sample(), roles())));

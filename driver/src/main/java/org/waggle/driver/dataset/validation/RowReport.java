@@ -53,7 +53,7 @@ record RowReport(
     private void survey(JsonNode row, JsonNode preview, Problem problem, PartitionSurvey survey, Supplier<Row> place)
             throws BadRow {
         if (!settings.hasConfirmedColumns()) {
-            survey.columns().add(row, preview);
+            survey.columns().add(row, preview, problem);
         }
         // An environment builds the conversation of an episode.
         if (!required.consumers().openEpisodes()) {
