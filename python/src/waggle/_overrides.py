@@ -96,7 +96,7 @@ def _entries(reward: Any, environment: Environment, placement: Placement) -> tup
     code = Bundle()
     entry, rewards = environment.entry(code), channels(reward, code, placement)
     # Each worker has its own variables, and rewards run in the first.
-    if any(shares_state(function, environment.tools or ()) for function in own):
+    if any(shares_state(function, environment.members) for function in own):
         entry.setdefault("workers", 1)
     shared = {"file": code.write(placement.folder)} | {key: value for key, value in entry.items() if key == "executable"}
     return {name: shared | keys if _type(keys) == "trl" else keys for name, keys in rewards.items()}, entry | shared

@@ -50,6 +50,7 @@ record BoundEnvironment(
 
     @Override
     public Episode open(Problem problem, Seed group, int sample) {
+        ownRewards().forEach(reward -> pool().tieTo(reward.reward().function()));
         boolean keepsLists = Components.find(rewards, TrlCall.class).stream()
                 .anyMatch(call -> call.reward().messages() != TrlReward.Messages.TEXT);
         return PythonEpisode.open(pool(), problem, group, sample, !liveRewards().isEmpty(), new ToolNotes(keepsLists));
@@ -85,10 +86,11 @@ record BoundEnvironment(
                 .mapToObj(i -> withLists(group.completions().get(i), extras.get(i)))
                 .toList());
         try (InstanceRelay loans = new InstanceRelay(own)) {
-            for (TrlCall reward : liveRewards()) {
+            for (TrlCall reward : ownRewards().filter(this::runsHere).toList()) {
                 Seed seed =
                         own.get(0).groupSeed().at("reward").at(reward.reward().function());
-                List<Map<String, String>> results = reward.precomputed(noted, seed, optionalColumns, loans.instances());
+                List<InstanceRelay.Instance> instances = spec.factory().isEmpty() ? List.of() : loans.instances();
+                List<Map<String, String>> results = reward.precomputed(noted, seed, optionalColumns, instances);
                 for (int i = 0; i < own.size(); i++) {
                     extras.get(i).putAll(results.get(i));
                 }
@@ -103,10 +105,20 @@ record BoundEnvironment(
     }
 
     private List<TrlCall> liveRewards() {
-        return Components.find(rewards, TrlCall.class).stream()
-                .filter(TrlCall::isTrl)
-                .filter(reward -> !spec.factory().isEmpty() && reward.program().sharesWorkerWith(program))
+        return ownRewards()
+                .filter(reward -> reward.isTrl() && !spec.factory().isEmpty())
                 .toList();
+    }
+
+    /** The scoring stage may run on another executor, which has neither the instances nor the tools' variables. */
+    private boolean runsHere(TrlCall reward) {
+        return reward.isTrl()
+                && (!spec.factory().isEmpty() || pool().tieTo(reward.reward().function()));
+    }
+
+    private Stream<TrlCall> ownRewards() {
+        return Components.find(rewards, TrlCall.class).stream()
+                .filter(reward -> reward.program().sharesWorkerWith(program));
     }
 
     @Override

@@ -93,6 +93,16 @@ record EpisodeCalls(PythonEnvironment spec, PythonCalls worker, Supplier<PythonP
                         withEnvironment("define").put("is_first", isFirst).toString()));
     }
 
+    /** Returns whether a reward function of the environment's code uses one of its variables that may change. */
+    boolean sharesState(String function) {
+        String request =
+                WorkerMessages.request("shares-state").put("function", function).toString();
+        return run(true, process -> {
+            define(process);
+            return loaded(process, process.send(request)).path("shares").asBoolean();
+        });
+    }
+
     private JsonNode loaded(PythonProcess process, Future<String> response) {
         int seconds = Math.max(LOAD_SECONDS, spec.timeoutSeconds());
         try {

@@ -37,6 +37,7 @@ final class WorkerPool implements PythonCalls.Pool {
     private final EpisodeCalls first;
     private final List<Worker> workers = new ArrayList<>();
     private final Map<String, Trial> trials = new ConcurrentHashMap<>();
+    private final Map<String, Boolean> sharing = new ConcurrentHashMap<>();
     private final Object forking = new Object();
     private volatile @Nullable PythonProcess parent;
     private volatile @Nullable Set<String> blocking;
@@ -90,6 +91,14 @@ final class WorkerPool implements PythonCalls.Pool {
      */
     Set<String> blocking() {
         return Objects.requireNonNull(blocking);
+    }
+
+    /**
+     * Returns whether a reward function shares a variable with the environment. If so, new episodes run in the first
+     * worker, where the function sees what they record, unless the recipe states the number of workers.
+     */
+    boolean tieTo(String function) {
+        return sharing.computeIfAbsent(function, first::sharesState);
     }
 
     /** Assigns a worker to a new episode. The episode must call {@link #leave} when it is done with the worker. */
@@ -170,11 +179,16 @@ final class WorkerPool implements PythonCalls.Pool {
     boolean isSingle() {
         return spec.workers() == 1
                 || (spec.workers() == 0
-                        && (spec.threads() || usesGpu || blocking().isEmpty()));
+                        && (spec.threads()
+                                || usesGpu
+                                || sharing.containsValue(true)
+                                || blocking().isEmpty()));
     }
 
     private synchronized Worker leastBusy() {
-        if (limit == 0 && workers.get(0).episodes > 0) {
+        if (isSingle()) {
+            limit = 1;
+        } else if (limit == 0 && workers.get(0).episodes > 0) {
             decideLimit();
         }
         Worker worker = workers.stream()
@@ -194,15 +208,8 @@ final class WorkerPool implements PythonCalls.Pool {
         return worker;
     }
 
-    /**
-     * Sets the worker limit. Unless one worker is enough, starts a second worker to measure the cost of each additional
-     * process.
-     */
+    /** Sets the worker limit. Starts a second worker to measure the cost of each additional process. */
     private void decideLimit() {
-        if (isSingle()) {
-            limit = 1;
-            return;
-        }
         libraries = first.libraries();
         Worker second = added();
         try {

@@ -94,13 +94,14 @@ public record TrlCall(FunctionReward reward, WorkerProgram program, TrainerState
 
     /**
      * Calls the function with the environment instances of a group's episodes, which this JVM's workers must still
-     * hold.
+     * hold. Tools alone have none.
      *
      * @return for each completion, an entry for its {@code extra} that stores the result until {@link #score} reads it
      */
     public List<Map<String, String>> precomputed(
             Group group, Seed seed, Set<String> optionalColumns, List<InstanceRelay.Instance> episodes) {
-        return results(group, request(group, seed, optionalColumns).set("episodes", Json.tree(episodes))).stream()
+        ObjectNode request = request(group, seed, optionalColumns);
+        return results(group, episodes.isEmpty() ? request : request.set("episodes", Json.tree(episodes))).stream()
                 .map(result -> Map.of(resultKey(), result.toString()))
                 .toList();
     }

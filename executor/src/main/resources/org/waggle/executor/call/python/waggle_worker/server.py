@@ -27,7 +27,7 @@ from waggle_worker.rewards import CONVENTIONS
 from waggle_worker.spark_files import configure_on_import
 from waggle_worker.threads import MAIN
 from waggle_worker.user_code import Code
-from waggle_worker.variables import Snapshot, StateWatch
+from waggle_worker.variables import Reach, Snapshot, StateWatch
 
 ADVICE = "select one with the key function, as in {type: python, file: FILE, function: NAME}"
 EXIT_SECONDS = 10
@@ -88,6 +88,8 @@ class Server:
             MAIN.submit(lambda: self.respond_with(number, lambda: call_adapter(self.code, request)))
         elif convention == "define":
             MAIN.submit(lambda: self.respond_with(number, lambda: self.episodes.define(request)))
+        elif convention == "shares-state":
+            MAIN.submit(lambda: self.respond_with(number, lambda: self.shares_state(request)))
         elif convention == "libraries":
             self.respond(number, libraries())
         elif convention == "answer":
@@ -100,6 +102,11 @@ class Server:
         else:
             thread, call = self.episodes.job(request)
             thread.submit(lambda: self.respond_with(number, call))
+
+    def shares_state(self, request: dict[str, Any]) -> dict[str, Any]:
+        """Tells whether a reward function may read what the environment's code leaves in this process."""
+        function = self.code.named(request["function"], ADVICE)
+        return {"shares": Reach([function]).shares_with(Reach(self.episodes.members()))}
 
     def reward(self, number: str, request: dict[str, Any]) -> None:
         try:

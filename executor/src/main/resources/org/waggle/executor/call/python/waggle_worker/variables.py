@@ -5,15 +5,20 @@ from __future__ import annotations
 import collections
 import contextlib
 import dis
+import enum
 import functools
 import inspect
+import logging
+import re
 import sys
 import sysconfig
 from collections.abc import Iterable, Iterator
+from pathlib import PurePath
 from types import CodeType, FunctionType, MethodType, ModuleType, SimpleNamespace
 from typing import Any
 
 CONTAINERS = (list, dict, set, collections.deque, collections.defaultdict, collections.Counter, collections.OrderedDict)
+CONSTANTS = (type(None), bool, bytes, range, tuple, frozenset, enum.Enum, enum.EnumMeta, PurePath, re.Pattern, logging.Logger)
 
 # These bound the time that a look at the variables takes.
 MAX_ENTRIES = 100
@@ -125,6 +130,39 @@ class Snapshot:
         values.update({f"{function.__name__}.{name}": value for name, value in vars(function).items()})
         values.update(variables_of(function, sorted(names)))
         return [((name,), value) for name, value in values.items()]
+
+
+class Reach(Snapshot):
+    """The variables and objects through which functions could pass values to other code."""
+
+    def __init__(self, functions: Iterable[Any]) -> None:
+        self.objects: set[int] = set()
+        self.assigned: set[str] = set()
+        super().__init__(functions)
+
+    def shares_with(self, other: Reach) -> bool:
+        return bool(self.objects & other.objects or self.assigned & other.names or self.names & other.assigned)
+
+    def members(self, place: Place, value: Any) -> list[tuple[Place, Any]]:
+        kind = type(value)
+        if issubclass(kind, CONSTANTS):
+            return []
+        members = super().members(place, value)
+        if issubclass(kind, type) and is_own_class(value):
+            # Naming a class, as isinstance does, shares nothing unless it may hold a counter.
+            if any(isinstance(item, (int, float)) for _, item in members):
+                self.objects.add(id(value))
+            members.append((place, vars(value).get("__init__")))
+        elif kind is not ModuleType and (not callable(value) or is_own_class(kind)):
+            self.objects.add(id(value))
+        if kind is FunctionType and is_own_file(value.__code__.co_filename):
+            enclosing = value.__code__.co_freevars
+            self.names.update(enclosing)
+            for each in instructions_of(value.__code__):
+                if each.opname == "STORE_GLOBAL" or (each.opname == "STORE_DEREF" and each.argval in enclosing):
+                    self.assigned.add(each.argval)
+        # The entries of a table would use up MAX_VALUES.
+        return [(inner, item) for inner, item in members if kind not in CONTAINERS or callable(item)]
 
 
 class StateWatch:
