@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -95,5 +97,22 @@ class LongObservationsIT {
         Waggle.Outcome outcome = Waggle.spark(SharedSpark.MASTER, arguments);
         assertThat(outcome.code()).as(outcome.err()).isZero();
         return outcome.out();
+    }
+
+    @Test
+    void aRowWhoseOpeningIsTooLongStopsTheRunBeforeItsFirstStep() throws IOException {
+        String rows = IntStream.range(0, 40)
+                .mapToObj(i -> "{\"prompt\": \"%d%s\"}\n".formatted(i, i == 23 ? " 7".repeat(70) : ""))
+                .collect(Collectors.joining());
+        String keys = "{models: '%s', task: {path: '%s', held-out: 1}, rewards: environment, environment: counter,"
+                + " phases: [{type: grpo, steps: 1, problems: 2, mini-batches: 1, allocator: 2}]}";
+        String recipe = file("long.yaml", keys.formatted(MODEL, file("long.jsonl", rows)));
+        String run = folder.resolve("long").toString();
+
+        Waggle.Outcome outcome =
+                Waggle.spark(SharedSpark.MASTER, "train", recipe, "--run", run, "--set=episodes.max-prompt-tokens=70");
+
+        assertThat(outcome.code()).isEqualTo(2);
+        assertThat(outcome.err()).containsPattern("has (9|1\\d)\\d tokens").contains("opening-too-long");
     }
 }

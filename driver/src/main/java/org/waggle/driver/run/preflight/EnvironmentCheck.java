@@ -1,9 +1,13 @@
 package org.waggle.driver.run.preflight;
 
 import java.io.Serializable;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.hadoop.fs.Path;
 import org.waggle.common.data.Chat;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
@@ -20,6 +24,7 @@ import org.waggle.common.spi.Environment;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
 import org.waggle.common.warning.WarningKind;
+import org.waggle.driver.dataset.snapshot.SnapshotManifest;
 import org.waggle.driver.dataset.snapshot.SnapshotTask;
 import org.waggle.driver.dataset.tables.ReferenceCheck;
 import org.waggle.executor.call.guard.Guarded;
@@ -28,6 +33,7 @@ import org.waggle.executor.model.Models;
 import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.prompt.EpisodeFormat;
+import org.waggle.executor.prompt.image.ProblemImages;
 import org.waggle.executor.rollout.episode.EnvironmentReward;
 import org.waggle.executor.rollout.episode.Openings;
 import org.waggle.executor.rollout.inference.EpisodeRunner;
@@ -110,7 +116,7 @@ public record EnvironmentCheck(Recipe recipe, Guarded<Environment> environment, 
     }
 
     /**
-     * Opens the first episode and returns hints about its initial prompt.
+     * Opens the first episode, and that of the longest row if it may not fit, and returns hints about their prompts.
      *
      * @throws org.waggle.common.failure.RunException if the episode cannot be opened
      */
@@ -136,18 +142,59 @@ public record EnvironmentCheck(Recipe recipe, Guarded<Environment> environment, 
                     "the model's chat template has no tool format that Waggle can parse, so the tool schemas go into"
                             + " the system prompt, and calls are written in <tool_call> tags"));
         }
-        Problem longest = ReferenceCheck.withLongestSchemas(recipe, environment.component())
-                .orElse(problem);
-        Chat longestOpening =
-                longest.equals(problem) ? opening : Openings.of(environment, longest, seed.at("check"), 0);
-        int tokens = new EpisodeFormat(TokenizerCache.prompts(model), longestOpening).prompt().length;
         // SFT alone plays no episode of the policy.
-        if (recipe.longestCompletion() > 0 && tokens > room()) {
-            hints.add(WarningKind.OPENING_TOO_LONG.of(
-                    "the opening of problem %s has %,d tokens, so its episodes will fail (must be at most %,d: episodes.max-prompt-tokens, or the context length minus %s)"
-                            .formatted(longest.id(), tokens, room(), Term.KEY.of("max-tokens"))));
+        if (recipe.longestCompletion() > 0) {
+            tooLong(new Measured(problem, format.prompt().length)).ifPresent(hints::add);
         }
         return hints;
+    }
+
+    /** A problem with the tokens of its prompt or its opening. */
+    private record Measured(Problem problem, int tokens) {}
+
+    private Optional<Warning> tooLong(Measured first) {
+        Stream<Measured> others = Stream.of(
+                        ReferenceCheck.withLongestSchemas(recipe, environment.component()), longestRow(first))
+                .flatMap(Optional::stream)
+                .map(this::opened);
+        return Stream.concat(Stream.of(first), others)
+                .max(Comparator.comparingInt(Measured::tokens))
+                .filter(longest -> longest.tokens() > room())
+                .map(longest -> WarningKind.OPENING_TOO_LONG.of(
+                        "the opening of problem %s has %,d tokens, so its episodes will fail (must be at most %,d: episodes.max-prompt-tokens, or the context length minus %s)"
+                                .formatted(
+                                        longest.problem().id(), longest.tokens(), room(), Term.KEY.of("max-tokens"))));
+    }
+
+    private Measured opened(Problem problem) {
+        Chat opening = Openings.of(environment, problem, new Seed(recipe.seed()).at("check"), 0);
+        return new Measured(problem, new EpisodeFormat(TokenizerCache.prompts(model), opening).prompt().length);
+    }
+
+    /** Returns the row with the longest prompt, unless every row would fit even on top of the first opening. */
+    private Optional<Problem> longestRow(Measured first) {
+        int spare = room() - first.tokens();
+        if (!(recipe.task() instanceof SnapshotTask task) || longestTokens(task) <= spare) {
+            return Optional.empty();
+        }
+        return task.problems()
+                .filter(row -> ProblemImages.any(row) || bytes(row) > spare)
+                .map(row -> new Measured(
+                        row, TokenizerCache.prompts(model).tokens(EpisodeFormat.withCallsParsed(row)).length))
+                .max(Comparator.comparingInt(Measured::tokens))
+                .map(Measured::problem);
+    }
+
+    private static int longestTokens(SnapshotTask task) {
+        return SnapshotManifest.read(task.hadoop().open(), new Path(task.folder()))
+                .map(SnapshotManifest::longestTokens)
+                .filter(tokens -> tokens > 0)
+                .orElse(Integer.MAX_VALUE);
+    }
+
+    /** A text has no more tokens than bytes, so short rows need no tokenizing. */
+    private static int bytes(Problem row) {
+        return (row.prompt() + row.chat().json()).getBytes(StandardCharsets.UTF_8).length;
     }
 
     private int room() {
