@@ -62,8 +62,9 @@ final class KindSets {
             WarningKind.DISTILLED_DIFFUSION_MODEL,
             WarningKind.VISION_TOWER_FROZEN);
 
-    /** These refusals make the outputs of inference wrong too. */
+    /** These would make the outputs of inference wrong, or put the weights of a loaded model at risk. */
     static final Set<WarningKind> REFUSALS_OF_INFERENCE = EnumSet.of(
+            WarningKind.MODEL_BACKUP_FAILED,
             WarningKind.UNREAD_WEIGHTS,
             WarningKind.INCOMPLETE_CACHED_MODEL,
             WarningKind.CUSTOM_MODEL_CODE,

@@ -259,9 +259,9 @@ public enum WarningKind {
     EARLIER_WEIGHTS_MOVED(
             "The folder held weights of another model, which transformers would have loaded with or instead of the new ones. They were moved to a subfolder, which you can delete."),
     SAVED_CODE_NOT_LOADED(
-            "A saved `PolicyModel` or `RewardEvaluator` named an environment or a reward, which loading leaves out because it can run code. Set it again if you trust it."),
+            "A saved `PolicyModel` or `RewardEvaluator` named an environment or a reward, which loading leaves out because it can run code. Set it again if you trust it. Without its environment or `none`, a model refuses to generate."),
     MODEL_BACKUP_FAILED(
-            "A loaded model could not be backed up in `java.io.tmpdir`. Inference works, but do not save a pipeline over the path that it was loaded from. Free some space there.");
+            "A loaded model could not be backed up in `java.io.tmpdir`. Spark deletes a pipeline before it saves over it, so loading one stops. Free some space there, or allow the warning if you never save over that path.");
 
     /** Inference has no recipe, so this environment variable lists the names that it allows. */
     private static final String ALLOWED = "WAGGLE_ALLOW_WARNINGS";

@@ -26,7 +26,7 @@ final class WarningsPage {
 
     private static String stops(WarningKind kind) {
         if (kind.stopsInference()) {
-            return "**Stops a new run, inference and an export.** ";
+            return kind.isRefusal() ? "**Stops a new run, inference and an export.** " : "**Stops inference.** ";
         }
         return kind.isRefusal() ? "**Stops a new run.** " : "";
     }

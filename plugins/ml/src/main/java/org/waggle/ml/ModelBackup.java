@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
@@ -20,6 +21,7 @@ import org.slf4j.LoggerFactory;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.checkpoint.StoredRun;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.Warning;
 import org.waggle.common.warning.WarningKind;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.model.export.ModelExport;
@@ -34,6 +36,8 @@ import org.waggle.executor.model.export.ModelExport;
 final class ModelBackup {
     private static final Logger LOG = LoggerFactory.getLogger(ModelBackup.class);
     private static final Cleaner CLEANER = Cleaner.create();
+    private static final Pattern IN_PIPELINE =
+            Pattern.compile("/(stages/[^/]+|bestModel)(/" + PolicyModelWriter.FOLDER + ")?/?$");
 
     private final File folder;
     private final List<String> names = new ArrayList<>();
@@ -45,25 +49,52 @@ final class ModelBackup {
         folder.deleteOnExit();
     }
 
-    /** Backs up a model's folder. A failure is only logged, since inference needs no backup. */
-    static Optional<ModelBackup> of(Storage storage, Path model) {
+    /** What happens if a backup cannot be made. */
+    interface OnFailure {
+        /** Returns the backup to use instead, if there is one. */
+        Optional<ModelBackup> instead(Warning failure);
+    }
+
+    /**
+     * Returns whether a path is inside a saved pipeline or tuned model, which Spark deletes before it overwrites it.
+     */
+    static boolean isInPipeline(String path) {
+        return IN_PIPELINE.matcher(path).find();
+    }
+
+    /** A model that is saved by itself is replaced safely, so it can do without a backup. */
+    static OnFailure onFailureAt(String path) {
+        return isInPipeline(path) ? ModelBackup::refuse : ModelBackup::warn;
+    }
+
+    /** Throws, unless the user allows the warning. */
+    static Optional<ModelBackup> refuse(Warning failure) {
+        return warn(failure.ofInference());
+    }
+
+    static Optional<ModelBackup> warn(Warning failure) {
+        LOG.warn(failure.line());
+        return Optional.empty();
+    }
+
+    /** Backs up a model's folder. */
+    static Optional<ModelBackup> of(Storage storage, Path model, OnFailure onFailure) {
         Optional<ModelBackup> backup = Optional.empty();
         try {
             FileSystem files = storage.fileSystem(model);
-            backup = Optional.of(
-                    new ModelBackup(Files.createTempDirectory("waggle-model-").toFile()));
+            File temporary = new File(System.getProperty("java.io.tmpdir"));
+            backup = Optional.of(new ModelBackup(Files.createTempDirectory(temporary.toPath(), "waggle-model-")
+                    .toFile()));
             for (String name : names(files, model)) {
                 backup.get().add(files, new Path(model, name), name);
             }
             return backup;
         } catch (IOException e) {
             backup.ifPresent(partial -> partial.deletion.clean());
-            LOG.warn(WarningKind.MODEL_BACKUP_FAILED
-                    .of(
-                            "Cannot back up %s in java.io.tmpdir: %s. Saving a pipeline over that path would delete its weights"
-                                    .formatted(model, e))
-                    .line());
-            return Optional.empty();
+            Warning failure = WarningKind.MODEL_BACKUP_FAILED.of(
+                    "%s could not be backed up (%s), so saving a pipeline over it would delete its weights; give the driver's java.io.tmpdir room for them"
+                            .formatted(Storage.shown(model), e));
+            return storage.exists(model) ? onFailure.instead(failure) : Optional.empty();
         }
     }
 

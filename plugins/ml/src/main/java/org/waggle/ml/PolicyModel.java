@@ -2,7 +2,6 @@ package org.waggle.ml;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.ml.param.Param;
 import org.apache.spark.ml.param.ParamMap;
@@ -37,15 +36,16 @@ import org.waggle.driver.table.TrainedColumns;
  */
 public final class PolicyModel extends SamplingParams implements DefaultParamsWritable {
     static final String DEFAULT_OUTPUT = "prediction";
+    static final String NONE = "none";
 
     private static final long serialVersionUID = 1;
-    private static final Pattern IN_PIPELINE = Pattern.compile("/stages/[^/]+(/" + PolicyModelWriter.FOLDER + ")?/?$");
 
     private final Param<String> source;
     private final Param<String> inputCol;
     private final Param<String> replyCol;
     private final Param<String> outputCol;
     private final Param<String> environment;
+    private boolean wasSavedWithEnvironment;
     private transient @Nullable Loaded loaded;
 
     /** A backup of a loaded model's weights. It is valid only while the model's {@code source} param is unchanged. */
@@ -95,8 +95,7 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
         }
         if (storage.list(new Path(root, "metadata")).stream()
                 .anyMatch(file -> file.getPath().getName().startsWith("part-"))) {
-            Path weights = weights(storage, new Path(path));
-            TableModel.open(spark, weights.toString());
+            TableModel.open(spark, PolicyModelReader.weights(storage, new Path(path)));
             return load(path);
         }
         PolicyModel model = new PolicyModel(uid).setSource(path);
@@ -104,23 +103,29 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
         return model.fittedOn(TrainedColumns.prompt(TableModel.open(spark, path)));
     }
 
-    private static Path weights(Storage storage, Path stage) {
-        Path nested = new Path(stage, PolicyModelWriter.FOLDER);
-        return storage.exists(nested) ? nested : stage;
+    /** Takes the weights from a saved stage, and backs them up. */
+    PolicyModel readFrom(Storage storage, Path stage, ModelBackup.OnFailure onFailure) {
+        return backedUp(storage, PolicyModelReader.weights(storage, stage), onFailure);
     }
 
-    /** Takes the weights from a saved stage, and backs them up. */
-    PolicyModel readFrom(Storage storage, Path stage) {
-        Path folder = weights(storage, stage);
-        backUp(storage, folder.toString());
-        set(source, folder.toString());
+    private PolicyModel backedUp(Storage storage, String folder, ModelBackup.OnFailure onFailure) {
+        loaded = ModelBackup.of(storage, storage.qualified(folder), onFailure)
+                .map(backup -> new Loaded(folder, backup))
+                .orElse(null);
+        set(source, folder);
         return this;
     }
 
-    private void backUp(Storage storage, String folder) {
-        loaded = ModelBackup.of(storage, storage.qualified(folder))
-                .map(backup -> new Loaded(folder, backup))
-                .orElse(null);
+    /** Notes that the model has an environment, which loading is about to clear. */
+    void rememberEnvironment() {
+        wasSavedWithEnvironment = needsEnvironment();
+    }
+
+    /** Returns whether the model has an environment, or was saved with one that nothing has replaced. */
+    boolean needsEnvironment() {
+        return getOrDefault(environment).isEmpty()
+                ? wasSavedWithEnvironment
+                : !getOrDefault(environment).equals(NONE);
     }
 
     /** Returns the backup of the current source, if there is one. */
@@ -178,9 +183,9 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
     }
 
     /**
-     * The environment for multi-turn episodes, or {@code none}; a model that was trained in one needs either. Accepts a
-     * run folder, or YAML (inline or a file) with one environment or the keys {@code environment} and {@code episodes}.
-     * {@link #load} clears it, because a loaded model must not bring executable code with it.
+     * The environment for multi-turn episodes, or {@code none}; a model trained or saved with one needs either. Accepts
+     * a run folder, or YAML (inline or a file) with one environment or the keys {@code environment} and
+     * {@code episodes}. {@link #load} clears it, because a loaded model must not bring executable code with it.
      */
     public Param<String> environment() {
         return environment;
@@ -188,9 +193,8 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
 
     /** Sets {@link #source}. A model inside a saved pipeline is backed up, as by {@link #load}. */
     public PolicyModel setSource(String value) {
-        if (IN_PIPELINE.matcher(value).find()
-                && SparkSession.getDefaultSession().isDefined()) {
-            backUp(HadoopSettings.storage(SparkSession.active()), value);
+        if (ModelBackup.isInPipeline(value) && SparkSession.getDefaultSession().isDefined()) {
+            return backedUp(HadoopSettings.storage(SparkSession.active()), value, ModelBackup::refuse);
         }
         set(source, value);
         return this;
@@ -335,9 +339,12 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
         }
         if (getOrDefault(environment).isEmpty()
                 && getOrDefault(replyCol).isEmpty()
-                && model.model().limitsOfEpisodes().isPresent()) {
+                && (needsEnvironment() || model.model().limitsOfEpisodes().isPresent())) {
             throw RunException.input(
-                    "Missing value: environment (the model was trained in one; name its run to use its code, or none for single turns)");
+                    "Missing value: environment (the model was %s, or none for single turns)",
+                    needsEnvironment()
+                            ? "saved with one; set it again"
+                            : "trained in one; name its run to use its code");
         }
         int usual = MAX_TOKENS < model.contextLength() ? MAX_TOKENS : model.contextLength() / 2;
         if (hasSampler() && getOrDefault(replyCol).isEmpty()) {
@@ -354,7 +361,7 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
     }
 
     private boolean hasEnvironment() {
-        boolean isNamed = !List.of("", "none").contains(getOrDefault(environment));
+        boolean isNamed = !List.of("", NONE).contains(getOrDefault(environment));
         if (isNamed && !getOrDefault(replyCol).isEmpty()) {
             throw RunException.input("Invalid replyCol: it cannot be combined with an environment (unset one)");
         }
@@ -378,6 +385,7 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
     public PolicyModel copy(ParamMap extra) {
         PolicyModel copy = defaultCopy(extra);
         copy.loaded = loaded;
+        copy.wasSavedWithEnvironment = wasSavedWithEnvironment;
         return copy.setParent(parent());
     }
 

@@ -2,12 +2,10 @@ package org.waggle.ml;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
 import org.apache.hadoop.fs.Path;
-import org.apache.spark.ml.param.Param;
 import org.apache.spark.ml.param.ParamMap;
 import org.apache.spark.ml.util.MLWriter;
 import org.waggle.common.checkpoint.RunFolder;
@@ -63,7 +61,8 @@ final class PolicyModelWriter extends MLWriter {
             super.save(path);
         }
         if (source.equals(target) || !storage.exists(source)) {
-            model.readFrom(storage, target);
+            // Failing here would leave a pipeline half written, and the earlier backup has the same model.
+            model.readFrom(storage, target, failure -> model.backup().or(() -> ModelBackup.warn(failure)));
         }
     }
 
@@ -83,7 +82,7 @@ final class PolicyModelWriter extends MLWriter {
             InferenceHints.print(WarningKind.ADAPTER_BASE_OVERWRITTEN.of(
                     "%s was the adapter's base model, and now holds their merge; loading %s again would apply the adapter twice"
                             .formatted(Storage.shown(target), model.getOrDefault(model.source()))));
-            model.readFrom(storage, target);
+            model.readFrom(storage, target, ModelBackup::warn);
         }
     }
 
@@ -169,10 +168,11 @@ final class PolicyModelWriter extends MLWriter {
      */
     private MLWriter params() {
         PolicyModel saved = model.copy(ParamMap.empty());
-        for (Param<String> code : List.of(saved.environment(), saved.reward())) {
-            if (!saved.getOrDefault(code).isEmpty()) {
-                saved.set(code, Secrets.MASK);
-            }
+        if (saved.needsEnvironment()) {
+            saved.setEnvironment(Secrets.MASK);
+        }
+        if (!saved.getOrDefault(saved.reward()).isEmpty()) {
+            saved.setReward(Secrets.MASK);
         }
         return new ParamsWriter(saved);
     }
