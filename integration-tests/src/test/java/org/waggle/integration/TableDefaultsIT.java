@@ -151,6 +151,24 @@ class TableDefaultsIT {
     }
 
     @Test
+    void aRunThatHarmsItsModelFailsAndOnlyANamedCheckpointIsExported() throws IOException {
+        Waggle.Outcome outcome = train(
+                40, String::valueOf, "phases: [{type: sft, steps: 5}]", "--set=task.held-out=8", "--learning-rate=3");
+        Waggle.Outcome refused = Waggle.run("export", run().root().toString(), "--out", folder + "/refused");
+        String best = run().checkpoint(run().checkpoints().get(0)).toString();
+
+        assertThat(outcome.code()).isNotZero();
+        assertThat(outcome.err())
+                .containsPattern(
+                        "worse than the starting model, since eval/loss was [\\d.]+ before training and [\\d.]+")
+                .contains("name " + best, "checkpoints.result=last");
+        assertThat(run().checkpoints()).contains(5);
+        assertThat(refused.err()).contains("the run failed, since its result is worse than the starting model");
+        assertThat(Waggle.run("export", best, "--out", folder + "/accepted").code())
+                .isZero();
+    }
+
+    @Test
     void aPhaseWhoseCompletionsAreAllCutOffStopsEarlyAndResumesIfAllowed() throws IOException {
         // SFT teaches the model to write on, and top-k excludes an end by chance.
         String keys = """

@@ -31,8 +31,10 @@ public record CheckpointRecipe(
         Criterion.Better better,
 
         @Default("auto")
-        @Doc("The checkpoint that stands for the run in export, generate, evaluate and the fitted model. With auto, a"
-                + " supervised phase yields its best checkpoint, to later phases too, and any other its last.")
+        @Doc(
+                "The checkpoint that stands for the run in export, generate, evaluate and the fitted model. With auto, a"
+                        + " supervised phase yields its best checkpoint, to later phases too, and any other its last, unless"
+                        + " that is clearly worse than the best; a run whose result is clearly worse than the starting model fails.")
         Result result,
 
         @Default("0")
@@ -43,8 +45,8 @@ public record CheckpointRecipe(
     /** The checkpoint that is used as a run's result. */
     public enum Result {
         /**
-         * The best checkpoint of the last phase, if that is supervised and evaluates; else the latest. Earlier phases
-         * {@linkplain #handsOnBest hand on} theirs in the same way.
+         * The best checkpoint of the last phase, if that is supervised and evaluates; else the latest, unless that is
+         * clearly worse than the best. Earlier phases {@linkplain #handsOnBest hand on} theirs in the same way.
          */
         AUTO,
         /** The latest checkpoint. */
@@ -66,7 +68,9 @@ public record CheckpointRecipe(
                 : new Criterion(best, better);
     }
 
-    /** Returns whether a run that ends with this phase yields its best checkpoint, provided that it evaluates. */
+    /**
+     * Returns whether a run that ends with this phase always yields its best checkpoint, provided that it evaluates.
+     */
     public boolean yieldsBestAfter(PhaseRecipe last) {
         return result == Result.BEST
                 || (result == Result.AUTO && !last.signals().contains(TrainingSignal.REWARDS));

@@ -47,6 +47,7 @@ import org.waggle.driver.run.journal.RunEvaluation;
 import org.waggle.driver.run.journal.RunJournal;
 import org.waggle.driver.run.journal.StepListener;
 import org.waggle.driver.run.journal.VersionHistory;
+import org.waggle.driver.run.journal.WorseResult;
 import org.waggle.driver.run.session.Handover;
 import org.waggle.driver.run.session.RunPart;
 import org.waggle.driver.run.session.Session;
@@ -252,11 +253,14 @@ public final class TrainingRun {
                     .ifPresent(share -> console.note(share.text()));
             Reports.write(storage, folder, lines);
             console.enforce(recipe.warnings().onceBegun());
-            if (!folder.isTrial()) {
-                MissingUpdates.require(recipe, lines);
+            if (folder.isTrial()) {
+                return new Finished("", lines);
             }
-            String summary = folder.isTrial() ? "" : summary(session, checkpoints, store, lines, start, trackers);
-            return new Finished(summary, lines);
+            MissingUpdates.require(recipe, lines);
+            if (!listener.acceptsWorseResult()) {
+                new WorseResult(recipe).refuse(storage, folder, lines);
+            }
+            return new Finished(summary(session, checkpoints, store, lines, start, trackers), lines);
         }
     }
 

@@ -18,8 +18,7 @@ public final class ModelOptions {
     @Option(
             names = "--checkpoint",
             paramLabel = "STEP",
-            description =
-                    "Step of the checkpoint to load (default: the latest, or the best with checkpoints.result: best).")
+            description = "Step of the checkpoint to load (default: the result of the run; see checkpoints.result).")
     private @Nullable Integer checkpoint;
 
     @Option(names = "--node", paramLabel = "NAME", description = "Swarm node whose model to load (default: the first).")

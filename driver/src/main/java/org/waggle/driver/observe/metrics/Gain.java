@@ -2,12 +2,14 @@ package org.waggle.driver.observe.metrics;
 
 import java.util.List;
 import java.util.Optional;
+import org.waggle.common.recipe.Criterion;
+import org.waggle.common.recipe.Recipe;
 
 /**
  * What training changed on the held-out set, against the noise of measuring it. The two evaluations use the same rows,
  * but count as independent, so the noise is if anything overstated.
  *
- * @param isLoss whether the metric is the validation loss, of which less is better
+ * @param isLoss whether less of the metric is better, as of the validation loss
  */
 public record Gain(ScoreChange.Point before, ScoreChange.Point after, boolean isLoss) {
     /** The relative change of a loss that counts where its noise is unknown. */
@@ -48,6 +50,18 @@ public record Gain(ScoreChange.Point before, ScoreChange.Point after, boolean is
         return ScoreChange.of(lines)
                 .map(change -> new Gain(change.before(), change.after(), false))
                 .or(() -> ofLoss(lines));
+    }
+
+    /** Returns the change of a metric from one evaluation to another, if the first has a value and both measured it. */
+    public static Optional<Gain> between(MetricsLine before, MetricsLine after, Criterion criterion, Recipe run) {
+        String metric = criterion.loggedName(run);
+        return Double.isFinite(before.number(metric).orElse(Double.NaN))
+                        && after.number(metric).isPresent()
+                ? Optional.of(new Gain(
+                        ScoreChange.Point.of(before, Accuracy.of(metric, before.numbers())),
+                        ScoreChange.Point.of(after, Accuracy.of(metric, after.numbers())),
+                        criterion.score(1) < 0))
+                : Optional.empty();
     }
 
     private static Optional<Gain> ofLoss(List<MetricsLine> lines) {

@@ -20,7 +20,9 @@ public final class MissingUpdates {
     /** What the message of a run that {@link #require} has failed says. */
     public static final String UNCHANGED = "the model is unchanged";
 
-    private static final int CONCLUSIVE_STEPS = 5;
+    /** A run with fewer steps only tests the setup. */
+    public static final int CONCLUSIVE_STEPS = 5;
+
     private static final int CUT_OFF_STEPS = 10;
 
     private MissingUpdates() {}

@@ -130,8 +130,19 @@ public final class ArmRuns implements ArmRunner {
     }
 
     private List<MetricsLine> train(Recipe recipe, RunFolder folder) {
-        return new TunedRun(spark, recipe, folder, console, StopSignal.never(), StepListener.NONE)
+        return new TunedRun(spark, recipe, folder, console, StopSignal.never(), new Compared())
                 .run()
                 .lines();
+    }
+
+    /** That an arm harms the model is a finding of the comparison, and no failure. */
+    private record Compared() implements StepListener {
+        @Override
+        public boolean acceptsWorseResult() {
+            return true;
+        }
+
+        @Override
+        public void after(Paused paused) {}
     }
 }

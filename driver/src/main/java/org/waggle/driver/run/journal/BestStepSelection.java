@@ -37,9 +37,12 @@ final class BestStepSelection {
     /** What the steps of a phase have logged so far. */
     private static final class PhaseSummary {
         private final Set<String> names = new HashSet<>();
-        private boolean isMeasured;
         private int bestStep;
         private double bestScore = Double.NEGATIVE_INFINITY;
+        private double errorAtBest;
+        private int evaluations;
+        private double latestScore = Double.NaN;
+        private double latestError;
         private double lossAtBest = Double.NaN;
         private int lowestLossStep;
         private double lowestLoss = Double.POSITIVE_INFINITY;
@@ -65,12 +68,15 @@ final class BestStepSelection {
         summary.names.addAll(line.numbers().keySet());
         Criterion criterion = recipe.checkpoints().criterion();
         score(criterion, line).ifPresent(score -> {
-            summary.isMeasured = true;
+            summary.evaluations++;
+            summary.latestScore = score;
+            summary.latestError = line.number(errorName(criterion)).orElse(0);
             // An evaluator's few rows often score alike, as long as none is right.
             double loss = isOfEvaluator(criterion) ? line.number("eval/loss").orElse(Double.NaN) : Double.NaN;
             if (score > summary.bestScore || (score == summary.bestScore && loss < summary.lossAtBest)) {
                 summary.bestStep = line.step();
                 summary.bestScore = score;
+                summary.errorAtBest = summary.latestError;
                 summary.lossAtBest = loss;
             }
         });
@@ -99,6 +105,10 @@ final class BestStepSelection {
         boolean samples = phase.sampling().isPresent();
         if (samples || isOfEvaluator(best)) {
             summary.bestScore = rescored(best, summary.bestStep, version);
+            summary.errorAtBest = version.rescored()
+                    .map(again -> again.numbers().get(errorName(best)))
+                    .orElse(0.0);
+            summary.latestScore = Double.NaN;
         }
         if (samples || isOfEvaluator(stopping)) {
             summary.stoppingBar = rescored(stopping, summary.barStep, version);
@@ -115,6 +125,10 @@ final class BestStepSelection {
                 .orElse(Double.NEGATIVE_INFINITY);
     }
 
+    private String errorName(Criterion criterion) {
+        return criterion.loggedName(recipe) + "_se";
+    }
+
     /** Returns whether one of the recipe's evaluators measures a criterion. */
     boolean isOfEvaluator(Criterion criterion) {
         return recipe.evaluators().keySet().stream()
@@ -127,8 +141,11 @@ final class BestStepSelection {
             return best();
         }
         PhaseSummary summary = phases.get(phase);
-        if (summary == null || !yieldingBest.contains(phase)) {
+        if (summary == null) {
             return OptionalInt.empty();
+        }
+        if (!yieldingBest.contains(phase)) {
+            return phase.equals(recipe.lastPhase().name()) ? beforeCollapse(summary) : OptionalInt.empty();
         }
         // The criterion may be that of another phase, as an evaluator's is for a reward model.
         return IntStream.of(summary.bestStep, summary.lowestLossStep)
@@ -136,10 +153,50 @@ final class BestStepSelection {
                 .findFirst();
     }
 
-    /** Returns the steps whose checkpoints must be kept: the {@link #best} one and each phase's {@link #result}. */
+    /**
+     * Returns the best step if the last phase's latest evaluation is more than two standard errors below it. The best
+     * of n equally good checkpoints scores up to sqrt(2 ln n) standard errors too high on average, so that is allowed
+     * for too.
+     */
+    private OptionalInt beforeCollapse(PhaseSummary latest) {
+        List<PhaseSummary> rivals = rivals();
+        int earlier = rivals.stream().mapToInt(rival -> rival.evaluations).sum() - 1;
+        return leader(rivals).stream()
+                .filter(best -> best.bestScore - latest.latestScore
+                        > 2 * Math.hypot(best.errorAtBest, latest.latestError)
+                                + best.errorAtBest * Math.sqrt(2 * Math.log(Math.max(1, earlier))))
+                .mapToInt(best -> best.bestStep)
+                .findFirst();
+    }
+
+    /** Returns the phases whose best checkpoint may replace a last one that has collapsed. */
+    private List<PhaseSummary> rivals() {
+        CheckpointRecipe checkpoints = recipe.checkpoints();
+        if (checkpoints.result() != CheckpointRecipe.Result.AUTO || !isOfEvaluator(checkpoints.criterion())) {
+            return List.of();
+        }
+        return recipe.phases().stream()
+                .filter(phase -> phase.model().equals(recipe.lastPhase().model()) && phases.containsKey(phase.name()))
+                .map(phase -> summary(phase.name()))
+                .toList();
+    }
+
+    private static Optional<PhaseSummary> leader(List<PhaseSummary> rivals) {
+        return rivals.stream()
+                .filter(rival -> rival.bestScore > Double.NEGATIVE_INFINITY)
+                .reduce((earlier, later) -> later.bestScore > earlier.bestScore ? later : earlier);
+    }
+
+    /**
+     * Returns the steps whose checkpoints must be kept: the {@link #best} one and any that may be a {@link #result}.
+     */
     Set<Integer> kept() {
         IntStream results = yieldingBest.stream().flatMapToInt(phase -> result(phase).stream());
-        return IntStream.concat(best().stream(), results).boxed().collect(Collectors.toSet());
+        Set<Integer> kept =
+                IntStream.concat(best().stream(), results).boxed().collect(Collectors.toCollection(HashSet::new));
+        // It differs from the best step only if another model has scored higher.
+        leader(rivals()).ifPresent(leader -> kept.add(leader.bestStep));
+        return kept;
     }
 
     /**
@@ -147,18 +204,14 @@ final class BestStepSelection {
      * a phase goes to the lower validation loss, and any other to the earliest step.
      */
     OptionalInt best() {
-        OptionalInt best = OptionalInt.empty();
-        double highest = Double.NEGATIVE_INFINITY;
         List<String> measured = phases.keySet().stream()
-                .filter(name -> summary(name).isMeasured)
+                .filter(name -> summary(name).evaluations > 0)
                 .toList();
-        for (String name : measured) {
-            if (summary(name).bestScore > highest && competes(name, measured.get(measured.size() - 1))) {
-                best = OptionalInt.of(summary(name).bestStep);
-                highest = summary(name).bestScore;
-            }
-        }
-        return best;
+        List<PhaseSummary> competing = measured.stream()
+                .filter(name -> competes(name, measured.get(measured.size() - 1)))
+                .map(this::summary)
+                .toList();
+        return leader(competing).stream().mapToInt(best -> best.bestStep).findFirst();
     }
 
     /**

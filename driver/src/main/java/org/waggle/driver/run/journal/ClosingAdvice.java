@@ -51,7 +51,11 @@ record ClosingAdvice(Recipe recipe, RunFolder folder, Storage storage, ResumeHin
         long rows = SnapshotManifest.read(storage, data)
                 .map(manifest -> manifest.counts().getOrDefault(RowStatus.TRAIN, 0L))
                 .orElse(0L);
-        boolean yieldsBest = recipe.checkpoints().yieldsBestAfter(phase());
+        boolean yieldsBest = recipe.checkpoints().yieldsBestAfter(phase())
+                || new CheckpointStore(storage, folder.checkpoints())
+                        .latest()
+                        .filter(last -> last.resultStep() < last.step())
+                        .isPresent();
         return new Advice.Facts(rows, phase().problemsPerStep(), yieldsBest, storage.exists(folder.tuning()));
     }
 

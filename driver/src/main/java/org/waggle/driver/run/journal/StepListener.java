@@ -21,6 +21,11 @@ public interface StepListener {
         return ScriptChannel.none();
     }
 
+    /** Returns whether the run may finish with a {@link WorseResult}, since its caller wants only the scores. */
+    default boolean acceptsWorseResult() {
+        return false;
+    }
+
     /**
      * Called after a step has made its updates. The run then does any evaluation or checkpoint that is still due. If it
      * fails before that is done, the resumed run calls this again for the same step.

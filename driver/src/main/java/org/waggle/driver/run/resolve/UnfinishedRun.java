@@ -10,6 +10,7 @@ import org.waggle.driver.observe.progress.MissingUpdates;
 import org.waggle.driver.observe.status.RunCatalog;
 import org.waggle.driver.observe.status.RunState;
 import org.waggle.driver.observe.status.RunStatus;
+import org.waggle.driver.run.journal.WorseResult;
 import org.waggle.executor.model.RunFolders;
 
 /** Refuses a model that is named by a run which has no final model yet. */
@@ -19,7 +20,8 @@ public final class UnfinishedRun {
     /**
      * Checks the name of a model. A series passes, since it promotes only finished runs.
      *
-     * @throws RunException if it is a run that has checkpoints, but has not finished, or that made no update
+     * @throws RunException if it is a run that has checkpoints, but has not finished, or that made no update or a worse
+     *     model
      */
     public static void refuse(Storage storage, String name) {
         RunFolders folders = new RunFolders(storage);
@@ -36,6 +38,11 @@ public final class UnfinishedRun {
                     name);
         }
         CheckpointStore store = new CheckpointStore(storage, run.checkpoints());
+        if (status.state() == RunState.FAILED && status.message().contains(WorseResult.WORSE)) {
+            throw RunException.input(
+                    "Cannot use %s as a model: the run failed, since %s (use that model, or name %s to accept the result)",
+                    name, WorseResult.WORSE, folders.forRecipe(name));
+        }
         int steps = status.progress().steps();
         boolean hasLastStep =
                 store.latest().filter(latest -> latest.step() == steps).isPresent();

@@ -8,6 +8,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.waggle.driver.observe.metrics.MetricsLine;
 import org.waggle.driver.recipe.ShippedRecipe;
 
@@ -101,6 +103,60 @@ class BestStepSelectionTest {
                 2, "warm-up", "policy", 2, Map.of("time/evaluate", 1.0, "loss", 2.0, "code_version", 1.0), List.of()));
 
         assertThat(selection.best()).hasValue(1);
+    }
+
+    @Test
+    void rlYieldsItsBestStepOnlyWhileItHasCollapsed() throws IOException {
+        BestStepSelection selection = selection("checkpoints.result=auto");
+        noisy(selection, "warm-up", 0.3);
+        noisy(selection, "rl", 0.5, 0.8, 0.7);
+        assertThat(selection.result("rl")).isEmpty();
+
+        noisy(selection, "rl", 0.4);
+        assertThat(selection.result("rl")).hasValue(3);
+        assertThat(selection.kept()).contains(3);
+
+        noisy(selection, "rl", 0.75);
+        assertThat(selection.result("rl")).isEmpty();
+    }
+
+    @Test
+    void theLuckiestOfManyEvaluationsDoesNotReplaceTheLast() throws IOException {
+        // Two standard errors of the difference are 0.141, and the best of 7 is allowed another 0.099.
+        BestStepSelection plateau = selection("checkpoints.result=auto");
+        noisy(plateau, "rl", 0.5, 0.45, 0.6, 0.55, 0.5, 0.48, 0.52, 0.42);
+        assertThat(plateau.result("rl")).isEmpty();
+
+        BestStepSelection pair = selection("checkpoints.result=auto");
+        noisy(pair, "rl", 0.6, 0.42);
+        assertThat(pair.result("rl")).hasValue(9);
+    }
+
+    @Test
+    void rlThatCollapsesAtOnceYieldsTheCheckpointBeforeIt() throws IOException {
+        BestStepSelection selection = selection("checkpoints.result=auto");
+        noisy(selection, "warm-up", 0.8);
+        noisy(selection, "rl", 0.1, 0.1);
+
+        assertThat(selection.result("rl")).hasValue(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"checkpoints.result=last", "checkpoints.best=train/reward/mean"})
+    void aCollapseCountsOnlyWithAutoAndOnHeldOutData(String setting) throws IOException {
+        BestStepSelection selection = selection(setting);
+        noisy(selection, "rl", 0.8, 0.1);
+
+        assertThat(selection.result("rl")).isEmpty();
+    }
+
+    private void noisy(BestStepSelection selection, String phase, double... values) {
+        for (double value : values) {
+            step++;
+            Map<String, Double> numbers =
+                    Map.of("time/evaluate", 1.0, "reward/mean", value, ACCURACY, value, ACCURACY + "_se", 0.05);
+            selection.add(new MetricsLine(step, phase, "policy", step, numbers, List.of()));
+        }
     }
 
     private static BestStepSelection stoppingAfterTwo() throws IOException {
