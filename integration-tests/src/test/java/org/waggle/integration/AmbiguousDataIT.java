@@ -170,6 +170,7 @@ class AmbiguousDataIT {
         'target_language':'Tongue9#'                           | sft  | would not see column target_language
         'student_answer':'I think it is 9#.'                   | sft  | would not see column student_answer
         'rating':#                                             | sft  | column rating may mark some as bad
+        'feedback':{'stars':#}                                 | sft  | column feedback.stars may mark some as bad
         'rating':#                                             | grpo |
         'response':'No idea.','corrected_response':'It is 9#.' | sft  | although column corrected_response differs
         'expected_answer':'#','correct':true                   | grpo |

@@ -182,6 +182,21 @@ class LostPartsIT {
     }
 
     @Test
+    void aTestSetWithoutRepliesCannotChooseTheBestCheckpoint() throws IOException {
+        data.file("rows/train.jsonl", "{'prompt':'Q','completion':'A'}");
+        data.file("rows/test.jsonl", "{'prompt':'R','completion':null}");
+
+        Waggle.Outcome stopped = Waggle.run(
+                "train",
+                "--method=sft",
+                "--model=" + data.model(),
+                "--data=" + folder.resolve("rows"),
+                "--run=" + folder.resolve("run"));
+
+        assertThat(stopped.err()).contains("none of the held-out rows has a reply", "task.held-out=0.05");
+    }
+
+    @Test
     void customCodeStopsInferenceUnlessItIsAllowedOrARunHasAcceptedIt() throws IOException {
         Path config = data.model().resolve("config.json");
         Files.writeString(

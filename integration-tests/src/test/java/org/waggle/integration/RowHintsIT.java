@@ -294,7 +294,9 @@ class RowHintsIT {
     void argumentsThatATableMayHaveMergedAreReported() throws IOException {
         String call = "'content':'','tool_calls':[{'function':{'name':'f','arguments':{'b':1,'a':2,'c':null}}}]";
         String task = file("a.jsonl", CHAT.replace("'content':'No'", call));
-        assertThat(shown(task, "sft")).contains("hint: tool calls are trained with null arguments, such as 'c'");
+        assertThat(shown(task, "sft")).contains("{\"b\": 1, \"a\": 2}").doesNotContain("null arguments");
+        assertThat(shown(task, "sft", "task.preprocessing=trl"))
+                .contains("hint: tool calls are trained with null arguments, such as 'c'");
         SharedSpark.session().read().json(folder.resolve("a.jsonl").toString()).createOrReplaceGlobalTempView("merged");
         assertThat(shown("{type: table, name: global_temp.merged, held-out: 0}", "sft"))
                 .contains("hint: tool call arguments are a struct");

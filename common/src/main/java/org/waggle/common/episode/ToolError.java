@@ -3,9 +3,11 @@ package org.waggle.common.episode;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.waggle.common.data.Completion;
 import org.waggle.common.data.LoggedMetrics;
 import org.waggle.common.data.Observation;
 import org.waggle.common.data.ToolCall;
+import org.waggle.common.failure.Secrets;
 import org.waggle.common.storage.Json;
 
 /**
@@ -67,6 +69,19 @@ public record ToolError(String tool, int kind, String text, int arguments) {
                 .anyMatch(word -> Pattern.compile("(?<!\\w)" + Pattern.quote(word) + "(?!\\w)")
                         .matcher(text)
                         .find());
+    }
+
+    /** Returns the first error {@linkplain #isOfSetup of setup} in a completion, if it is an episode that has one. */
+    public static Optional<ToolError> ofSetupIn(Completion completion) {
+        return Trajectory.of(completion).stream()
+                .flatMap(ToolError::of)
+                .filter(ToolError::isOfSetup)
+                .findFirst();
+    }
+
+    /** Describes it for a message, without secrets. */
+    public String described() {
+        return "the tool %s failed with: %s".formatted(tool, Secrets.redact(text));
     }
 
     /** Returns the errors that episodes have logged. */

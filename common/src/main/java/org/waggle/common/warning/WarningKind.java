@@ -54,7 +54,7 @@ public enum WarningKind {
     FINAL_ASSISTANT_TURN(
             "An RL prompt ends in an assistant message, which is left out. To continue it instead, set the template variable `continue_final_message`."),
     NULL_TOOL_ARGUMENTS(
-            "Tool calls are trained with null arguments, which Arrow may have filled in from other rows. Outside `waggle.trl`, they are dropped if the tool has no such parameter, or if Arrow has filled its schema too. Remove the others, or give the column the feature `Json()`."),
+            "Tool calls are trained with null arguments, which Arrow may have filled in from other rows. Outside `waggle.trl`, they are dropped if the row has no tools, if the tool has no such parameter, or if Arrow has filled its schema too. Remove the others, or give the column the feature `Json()`."),
     STRUCT_TOOL_ARGUMENTS(
             "A table stores the arguments of all tool calls as one struct, which fixes their order and number types. Store the arguments as JSON text."),
     INVALID_ROWS_TRAINED(
@@ -148,7 +148,7 @@ public enum WarningKind {
     INACTIVE_COMPONENT(
             "A metric shows that a component of the method has no effect. The message names the metric and the setting to change."),
     FAILING_TOOL(
-            "Nearly all recent calls of a tool failed or were malformed, so the policy trains on error messages. Read the calls in the view `turns`, or try the tool with `waggle play`. A tool that has never worked [stops the run](../guides/agents/README.md#failures-and-retries), unless this warning is allowed."),
+            "Nearly all recent calls of a tool failed or were malformed, so the policy trains on error messages. Read the calls in the view `turns`, or try the tool with `waggle play`. A tool that has never worked, or has lost its credentials or server, [stops a run or an evaluation](../guides/agents/README.md#failures-and-retries), unless this warning is allowed."),
     CONSTANT_TOOL(
             "A tool gave the same result to nearly all calls, whatever their arguments. Unless it only confirms an action, it probably returns an error as a normal result."),
     TRL_MODULE_STATE(

@@ -43,6 +43,7 @@ import org.waggle.driver.spark.GpuSize;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.files.ClusterLibraries;
 import org.waggle.driver.spark.files.ClusterResources;
+import org.waggle.driver.train.phase.HeldOutTargets;
 import org.waggle.driver.train.plan.Lengths;
 import org.waggle.executor.model.ModelMigration;
 import org.waggle.executor.model.Models;
@@ -130,6 +131,7 @@ public record RunSetup(
             }
             Recipe opened = RunData.opened(spark, recipe, folder, log.progressOnly());
             new ImagePlan(opened, storage).require();
+            HeldOutTargets.require(opened);
             requireReferences(folder, opened);
             List<Warning> warnings = new CodeCheck(spark, recipe, StoredCode.originals(recipe))
                     .run(opened, recipe.phases().get(0).name());

@@ -1,10 +1,13 @@
 package org.waggle.driver.table;
 
 import java.util.List;
+import java.util.Optional;
 import org.apache.spark.SparkContext;
 import org.apache.spark.api.java.JavaSparkContext;
+import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.SamplingSettings;
+import org.waggle.common.episode.ToolError;
 import org.waggle.common.episode.Trajectory;
 import org.waggle.driver.run.resolve.EnvironmentSpec;
 import org.waggle.driver.run.resolve.LazySpark;
@@ -63,6 +66,13 @@ record RowEpisodes(Requests requests, SamplingSettings settings, EpisodeRunner r
         boolean endsInCall = !episode.lastTurn().orElseThrow().action().calls().isEmpty();
         return endsInCall && episode.end() != Trajectory.End.TERMINATED
                 ? new Result(null, "the episode ended in a tool call (%s)".formatted(episode.end()), transcript)
-                : new Result(completion.text(), Ending.reason(completion), transcript);
+                : new Result(completion.text(), reason(completion), transcript);
+    }
+
+    /** An answer that was given without a working tool is a guess. */
+    private static @Nullable String reason(Completion completion) {
+        return Optional.ofNullable(Ending.reason(completion))
+                .or(() -> ToolError.ofSetupIn(completion).map(ToolError::described))
+                .orElse(null);
     }
 }

@@ -19,6 +19,16 @@ final class MergedArguments {
 
     /** Removes, in place, the nulls in the parameters' schemas, and the null arguments that belong to other calls. */
     static void separate(ObjectNode chat) {
+        if (chat.path(Chats.TOOLS).isEmpty()) {
+            // No schema can allow a null, and the same rows as Parquet would have none.
+            for (ObjectNode call : OpenAiToolCalls.functions(chat)) {
+                if (call.path(OpenAiToolCalls.ARGUMENTS) instanceof ObjectNode arguments) {
+                    arguments
+                            .properties()
+                            .removeIf(argument -> argument.getValue().isNull());
+                }
+            }
+        }
         for (JsonNode tool : chat.path(Chats.TOOLS)) {
             JsonNode function = Chats.function(tool);
             JsonNode parameters = function.path("parameters");

@@ -10,6 +10,7 @@ import org.waggle.common.data.Group;
 import org.waggle.common.data.GroupId;
 import org.waggle.common.data.LoggedMetrics;
 import org.waggle.common.data.ScoredGroup;
+import org.waggle.common.episode.ToolError;
 import org.waggle.common.spi.Evaluator;
 import org.waggle.executor.call.guard.Guarded;
 
@@ -27,8 +28,10 @@ public record EvaluationWorker(Guarded<Evaluator> evaluator, ChannelWorker chann
      * @param metrics by name, finite
      * @param dropped number of completions that a reward failed on
      * @param cut how many completions were cut off inside their reasoning
+     * @param toolError describes a tool that lacked what it needs in one of the episodes; empty if none did
      */
-    public record Measured(GroupId group, SortedMap<String, Double> metrics, int dropped, CutReasoning cut)
+    public record Measured(
+            GroupId group, SortedMap<String, Double> metrics, int dropped, CutReasoning cut, String toolError)
             implements Serializable {}
 
     /** Scores and evaluates the groups, preserving their order. */
@@ -49,7 +52,12 @@ public record EvaluationWorker(Guarded<Evaluator> evaluator, ChannelWorker chann
         SortedMap<String, Double> metrics =
                 indices.length == 0 ? new TreeMap<>() : measure(group, ChannelScores.zeroFilled(marked.at(indices)));
         LoggedMetrics.of(marked.group()).means().forEach((name, mean) -> metrics.putIfAbsent(name, mean));
-        return new Measured(group.id(), metrics, scores.failed(), CutReasoning.of(group));
+        String toolError = group.completions().stream()
+                .flatMap(each -> ToolError.ofSetupIn(each).stream())
+                .map(ToolError::described)
+                .findFirst()
+                .orElse("");
+        return new Measured(group.id(), metrics, scores.failed(), CutReasoning.of(group), toolError);
     }
 
     private SortedMap<String, Double> measure(Group group, ScoredGroup judged) {

@@ -49,7 +49,7 @@ record ColumnContent(
             Pattern.compile("(?i)train(ing)?|val(id(ation)?)?|dev|test(ing)?|eval(uation)?|h[eo]ld[-_ ]?out");
 
     private static final Pattern VERDICT = Pattern.compile(
-            "(?i)-?[01](\\.0)?|[yn]|approved|accepted|rejected|pending|pass(ed)?|fail(ed|ure)?|success|ok|error|wrong|(thumbs.?)?(up|down)");
+            "(?i)-?[01](\\.0)?|[yn]|approved|accepted|rejected|pending|pass(ed)?|fail(ed|ure)?|success|ok|error|wrong|(dis)?like|(thumbs.?)?(up|down)");
 
     /** Values that say when and where a row was made, or which one it is. */
     private static final Pattern STAMP =

@@ -64,7 +64,8 @@ public record ColumnName(List<String> words) {
                     + " instructions input context passage body text system hint prefix suffix choices options tools functions"
                     + " image images audio video reasoning rationale explanation unit units");
 
-    private static final Set<String> RATINGS = set("score rating reward quality rank helpfulness correctness");
+    private static final Set<String> RATINGS =
+            set("score rating reward quality rank helpfulness correctness feedback stars vote thumbs");
 
     private static Set<String> set(String words) {
         return Set.of(words.split(" ", -1));
@@ -120,7 +121,11 @@ public record ColumnName(List<String> words) {
     /** Whether it holds a reply, or explains or judges one, so that a model is not meant to see it. */
     public boolean isAboutReply() {
         return !isPromptPart()
-                && (isReply() || isSolution() || isExplanation() || isRating() || REMARKS.contains(last()));
+                && (isReply()
+                        || isSolution()
+                        || isExplanation()
+                        || (isRating() && !last().equals("feedback"))
+                        || REMARKS.contains(last()));
     }
 
     private boolean isReply() {

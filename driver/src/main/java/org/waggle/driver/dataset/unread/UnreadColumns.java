@@ -86,8 +86,13 @@ public record UnreadColumns(
                                                             + Term.SET.of("task.held-out=" + Split.HELD_OUT_SHARE)
                                                     : "select the training rows; to train on all, remove the column or set task.columns")));
         }
+        if (mayMarkBadReplies(column, content)) {
+            return Optional.of(WarningKind.AMBIGUOUS_COLUMN.of(
+                    "SFT would imitate every row, although column %s may mark some as bad, with values such as %s (select the good rows with SQL; to train on all, set task.columns, now %s)"
+                            .formatted(Quote.of(column), content.sample(), roles())));
+        }
         ColumnName name = ColumnName.of(column);
-        // A nested field describes where its row is from.
+        // Other nested fields are judged as possible parts of the prompt.
         if (!column.equals(ColumnPath.leaf(column))) {
             return Optional.empty();
         }
@@ -96,18 +101,20 @@ public record UnreadColumns(
             return Optional.of(WarningKind.AMBIGUOUS_COLUMN.of(unreadReplies(column, content)))
                     .filter(any -> isText || isClassOfText(name, content));
         }
-        if (imitatesEveryCompletion()
-                && (content.verdicts() == content.rows() || (name.isRating() && !name.isMetadata() && !isText))) {
-            return Optional.of(WarningKind.AMBIGUOUS_COLUMN.of(
-                    "SFT would imitate every row, although column %s may mark some as bad, with values such as %s (select the good rows with SQL; to train on all, set task.columns, now %s)"
-                            .formatted(Quote.of(column), content.sample(), roles())));
-        }
         if (isText && sharePrompts) {
             return Optional.of(WarningKind.REPEATED_PROMPTS.of(
                     "nearly all rows share their prompt, and " + unseen(column, content)));
         }
         return Optional.of(WarningKind.AMBIGUOUS_COLUMN.of(unreadExplanations(column, content)))
                 .filter(any -> isText && name.isExplanation() && imitatesEveryCompletion());
+    }
+
+    private boolean mayMarkBadReplies(String column, ColumnContent content) {
+        ColumnName name = ColumnName.of(ColumnPath.leaf(column));
+        boolean isRating = name.isRating() && !name.isMetadata() && !content.isUsual(content.phrases());
+        return imitatesEveryCompletion()
+                && !RowTask.isPlainText(settings.columns())
+                && (isRating || content.verdicts() == content.rows());
     }
 
     private Optional<Warning> promptPart(ColumnSurvey survey) {

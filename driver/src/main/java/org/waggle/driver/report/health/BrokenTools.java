@@ -17,8 +17,8 @@ import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.observe.metrics.MetricsLine;
 
 /**
- * Stops a run that would only teach the policy to avoid a tool, because the tool has never worked. A resumed run counts
- * the errors anew, since their cause may have been removed.
+ * Stops a run that would only teach the policy to avoid a tool, because the tool has never worked, or has lost what it
+ * needs. A resumed run counts the errors anew, since their cause may have been removed.
  */
 public final class BrokenTools {
     private static final int CONCLUSIVE_CALLS = 48;
@@ -46,12 +46,17 @@ public final class BrokenTools {
      */
     public void requireNone(WarningsRecipe rule, List<MetricsLine> lines) {
         String name = WarningKind.FAILING_TOOL.id();
+        // The latest step may have had both errors and results.
+        first.keySet().removeIf(tool -> hasWorked(tool, lines.subList(Math.max(0, lines.size() - 1), lines.size())));
         first.forEach((tool, errors) -> {
-            if (!rule.allow().contains(name) && areConclusive(errors) && !hasWorked(tool, lines)) {
+            if (!rule.allow().contains(name)
+                    && areConclusive(errors)
+                    && (errors.get(0).isOfSetup() || !hasWorked(tool, lines))) {
                 throw RunException.input(
-                        "Cannot continue: the tool %s has never worked, so the policy would learn to avoid it. It failed"
+                        "Cannot continue: the tool %s %s, so the policy would learn to avoid it. It failed"
                                 + " %d times with an error such as: %s (give the executors what the tool needs, or go on with %s)",
                         tool,
+                        hasWorked(tool, lines) ? "no longer works" : "has never worked",
                         errors.size(),
                         Secrets.redact(errors.get(0).text()),
                         Term.ALLOW_WARNINGS.of(Stream.concat(rule.allow().stream(), Stream.of(name))

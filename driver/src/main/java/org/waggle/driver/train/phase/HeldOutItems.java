@@ -12,6 +12,7 @@ import org.waggle.common.data.Split;
 import org.waggle.common.data.TrainingItem;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Task;
 import org.waggle.driver.dataset.snapshot.SnapshotTask;
@@ -56,7 +57,9 @@ record HeldOutItems(TextPhase phase, Guarded<Task> task) implements ValidationSt
         // Outside the try block: a file that cannot be read is an error. An unpaired task has each row twice.
         Problem row = rows.problem(SEED, Split.HELD_OUT, index % rows.size(Split.HELD_OUT));
         try {
-            return task.callWithoutTimeout("held-out problem " + index, any -> hasTarget(rows.settings(), row))
+            return task.callWithoutTimeout(
+                            "held-out problem " + index,
+                            any -> hasTarget(phase, task.component(), rows.settings(), row))
                     ? Optional.of(item.get())
                     : Optional.empty();
         } catch (RunException e) {
@@ -67,8 +70,8 @@ record HeldOutItems(TextPhase phase, Guarded<Task> task) implements ValidationSt
         }
     }
 
-    private boolean hasTarget(RowTask settings, Problem row) {
-        Set<TrainingSignal> signals = task.component() instanceof DerivedTask derived && !derived.keepsColumns()
+    static boolean hasTarget(PhaseRecipe phase, Task task, RowTask settings, Problem row) {
+        Set<TrainingSignal> signals = task instanceof DerivedTask derived && !derived.keepsColumns()
                 ? Set.of(derived.signal())
                 : phase.signals();
         if (signals.contains(TrainingSignal.PREFERENCES)) {

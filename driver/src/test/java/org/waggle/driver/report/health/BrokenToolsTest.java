@@ -1,5 +1,6 @@
 package org.waggle.driver.report.health;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,16 +14,22 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.waggle.common.data.Action;
 import org.waggle.common.data.Chat;
+import org.waggle.common.data.Completion;
 import org.waggle.common.data.LoggedMetrics;
 import org.waggle.common.data.Observation;
+import org.waggle.common.data.Origin;
 import org.waggle.common.data.Problem;
+import org.waggle.common.data.StopReason;
+import org.waggle.common.data.TokenTrace;
 import org.waggle.common.data.ToolCall;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.episode.EpisodeMetrics;
+import org.waggle.common.episode.ToolError;
 import org.waggle.common.episode.Trajectory;
 import org.waggle.common.episode.Trajectory.End;
 import org.waggle.common.episode.Trajectory.Turn;
 import org.waggle.common.recipe.WarningsRecipe;
+import org.waggle.common.storage.Json;
 import org.waggle.driver.observe.metrics.MetricsLine;
 
 class BrokenToolsTest {
@@ -87,6 +94,22 @@ class BrokenToolsTest {
     }
 
     @Test
+    void anEpisodeShowsInferenceThatItsToolLackedWhatItNeeds() {
+        assertThat(ToolError.ofSetupIn(episode("Connection refused")).map(ToolError::described))
+                .contains("the tool find failed with: Connection refused");
+        assertThat(ToolError.ofSetupIn(episode("nobody lives in Oslo"))).isEmpty();
+    }
+
+    private static Completion episode(String error) {
+        Action call = new Action("", List.of(new ToolCall("find", "{\"city\": \"Oslo\"}")));
+        List<Turn> turns = List.of(new Turn(call, List.of(Observation.error("find", error)), Map.of()));
+        String transcript = Json.line(new Trajectory(Chats.tree(OPENING), turns, Map.of(), End.MAX_TURNS, ""));
+        TokenTrace trace = new TokenTrace(new float[0], new float[0], new float[0], new boolean[0]);
+        return new Completion(
+                0, new int[0], "", trace, StopReason.LENGTH, Origin.PROMPT, Map.of(Completion.EPISODE, transcript));
+    }
+
+    @Test
     void oneRepeatedCallProvesNothingAboutAnUnknownError() {
         fail(60, i -> "town", "nothing found");
         assertGoesOn(USUAL);
@@ -100,9 +123,19 @@ class BrokenToolsTest {
     }
 
     @Test
-    void aToolThatHasWorkedOnceDoesNotStopTheRun() {
+    void aToolThatHasWorkedStopsTheRunOnlyIfItLosesWhatItNeeds() {
+        fail(40, i -> "town" + i, "Connection refused");
         call("Oslo", Observation.result("find", "Norway"));
-        fail(60, i -> "town" + i, "Connection refused");
+        assertGoesOn(USUAL);
+        fail(40, i -> "town" + i, "Connection refused");
+        assertGoesOn(USUAL);
+
+        fail(8, i -> "town" + i, "Connection refused");
+        assertThatThrownBy(() -> tools.requireNone(USUAL, lines)).hasMessageContaining("find no longer works");
+
+        call("Oslo", Observation.result("find", "Norway"));
+        assertGoesOn(USUAL);
+        fail(60, i -> "town" + i, "too far");
         assertGoesOn(USUAL);
     }
 }

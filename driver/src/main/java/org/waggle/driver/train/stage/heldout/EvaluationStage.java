@@ -14,6 +14,7 @@ import org.waggle.common.arrow.GroupCodec;
 import org.waggle.common.data.CutReasoning;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
+import org.waggle.common.failure.RunException;
 import org.waggle.common.message.Term;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Evaluator;
@@ -21,6 +22,7 @@ import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Sampler;
 import org.waggle.common.spi.StepContext;
 import org.waggle.common.spi.Task;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.spark.state.Policies;
 import org.waggle.driver.train.context.RunContext;
@@ -108,6 +110,7 @@ public final class EvaluationStage {
                     SetMeasurements.of(context.recipe().task(), task -> {
                         List<Measured> problems = measure(step, name, evaluator, task, policies);
                         requireRoom(name, evaluator, problems);
+                        requireTools(problems);
                         return context.each(node -> measurements(
                                 evaluator,
                                 problems.stream()
@@ -131,6 +134,21 @@ public final class EvaluationStage {
                 .reduce(CutReasoning.NONE, CutReasoning::plus)
                 .requireAtMost(
                         maxCutReasoning, "evaluate", limit, evaluator.sampling().maxTokens());
+    }
+
+    /** A score without working tools would be that of the policy's guesses. */
+    private void requireTools(List<Measured> problems) {
+        String name = WarningKind.FAILING_TOOL.id();
+        List<String> errors = problems.stream()
+                .map(Measured::toolError)
+                .filter(error -> !error.isEmpty())
+                .toList();
+        if (2 * errors.size() > problems.size()
+                && !context.recipe().warnings().allow().contains(name)) {
+            throw RunException.input(
+                    "Cannot evaluate: in %d of %d problems, %s (give the executors what the tool needs, or go on with %s)",
+                    errors.size(), problems.size(), errors.get(0), Term.ALLOW_WARNINGS.of(name));
+        }
     }
 
     private List<Measured> measure(int step, String name, Evaluator evaluator, Task task, Policies policies) {
