@@ -172,7 +172,9 @@ class AmbiguousDataIT {
         'rating':#                                             | sft  | column rating may mark some as bad
         'feedback':{'stars':#}                                 | sft  | column feedback.stars may mark some as bad
         'rating':#                                             | grpo |
-        'response':'No idea.','corrected_response':'It is 9#.' | sft  | although column corrected_response differs
+        'response':'Say #.','corrected_response':'It is 9#.'   | sft  | although column corrected_response differs
+        'response':'No idea.'                                  | sft  | replies that lack the right answer
+        'response':'There are #.'                              | sft  |
         'expected_answer':'#','correct':true                   | grpo |
         'rationale':'Count them, and get 9#.'                  | grpo |
         'long_answer':'There are 9# of them in all.'           | grpo |

@@ -22,6 +22,9 @@ enum RowHint {
             WarningKind.RENDERED_PROMPT_LACKS_PART,
             "already rendered prompts are used as they are, without %s (render them with it, or pass messages)"),
     OMITTED(WarningKind.TEMPLATE_OMITS_PART, PromptInspection.OMITS + "%s"),
+    WRONG_REPLY(
+            WarningKind.AMBIGUOUS_COLUMN,
+            "SFT would imitate replies that lack the right answer, in %s (to say which to train on, name the completion in task.columns)"),
     LAST_TURN(WarningKind.TRAINED_TURN_DIFFERS, "%s"),
     REASONING_OFF(WarningKind.TEMPLATE_OMITS_PART, "%s"),
     ATTENTION_MASK(
@@ -49,9 +52,12 @@ enum RowHint {
         this.text = text;
     }
 
-    /** Published datasets have a few images without a caption, and a few users who paste a rendered chat. */
+    /**
+     * Published datasets have a few images without a caption, and a few users who paste a rendered chat, and a few
+     * answers in another spelling.
+     */
     boolean isUnusual(long rows, long all) {
-        return (this != EMPTY_PROMPT && this != OTHER_TEMPLATE) || rows * 20 > all;
+        return (this != EMPTY_PROMPT && this != OTHER_TEMPLATE && this != WRONG_REPLY) || rows * 20 > all;
     }
 
     WarningKind kind() {

@@ -3,6 +3,7 @@ package org.waggle.driver.dataset.validation;
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -20,6 +21,9 @@ import org.waggle.executor.prompt.TurnInspection;
 import org.waggle.executor.prompt.image.ImageMessages;
 import org.waggle.executor.prompt.task.RowTask;
 import org.waggle.executor.prompt.task.Table;
+import org.waggle.executor.score.reward.answer.AcceptedAnswers;
+import org.waggle.executor.score.reward.answer.Characters;
+import org.waggle.executor.score.reward.answer.FinalAnswer;
 import org.waggle.executor.text.tokenizer.ReservedExtra;
 
 /**
@@ -28,6 +32,7 @@ import org.waggle.executor.text.tokenizer.ReservedExtra;
  * @param hasStructArguments whether the table stores tool call arguments as a struct
  */
 record RowInspection(RowTask settings, RequiredColumns required, ModelSpec model, boolean hasStructArguments) {
+    private static final Set<String> LOGGED = Set.of("response", "output");
     private static final List<String> COMPLETIONS = List.of(
             RowTask.COMPLETION,
             RowTask.CHOSEN,
@@ -48,6 +53,7 @@ record RowInspection(RowTask settings, RequiredColumns required, ModelSpec model
                 prompts.controlToken(problem, Stream.concat(Stream.of(system()), trainedTexts(problem)));
         control.filter(any -> problem.extra().containsKey(ReservedExtra.UNESCAPED))
                 .ifPresent(token -> found.put(RowHint.CONTROL_TOKEN, token));
+        wrongReply(problem).ifPresent(columns -> found.put(RowHint.WRONG_REPLY, columns));
         if (prompts.isRendered(problem)) {
             unusedSetting().ifPresent(setting -> found.put(RowHint.SETTINGS_UNUSED, setting));
         } else if (prompts.usesTemplate(problem)) {
@@ -65,6 +71,26 @@ record RowInspection(RowTask settings, RequiredColumns required, ModelSpec model
             flaw(problem).ifPresent(flaw -> found.put(RowHint.TRAINED_ANYWAY, flaw));
         }
         return found;
+    }
+
+    /** A {@code response} or {@code output} beside a ground truth may be what some model said, as in a log. */
+    private Optional<String> wrongReply(Problem problem) {
+        String column = settings.columns().getOrDefault(RowTask.COMPLETION, "");
+        if (!required.reply()
+                || !settings.hasDetectedColumns()
+                || settings.hasLabels()
+                || !LOGGED.contains(column.toLowerCase(Locale.ROOT))) {
+            return Optional.empty();
+        }
+        String reply = Characters.folded(problem.extra().getOrDefault(RowTask.COMPLETION, ""));
+        String answer = FinalAnswer.ofGroundTruth(problem.answer());
+        boolean isRight = Stream.concat(Stream.of(answer), AcceptedAnswers.listed(answer).stream())
+                .map(Characters::folded)
+                .anyMatch(reply::contains);
+        return isRight
+                ? Optional.empty()
+                : Optional.of("column '%s' beside column '%s'"
+                        .formatted(column, settings.columns().get(RowTask.ANSWER)));
     }
 
     private void inspectTurns(Problem problem, Map<RowHint, String> found) {

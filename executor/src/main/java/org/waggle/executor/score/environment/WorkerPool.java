@@ -42,6 +42,7 @@ final class WorkerPool implements PythonCalls.Pool {
     private volatile @Nullable PythonProcess parent;
     private volatile @Nullable Set<String> blocking;
     private volatile boolean usesGpu;
+    private volatile boolean writesFiles;
     private volatile String libraries = "";
 
     /** Maximum number of workers; 0 (undecided) until a second worker is needed. */
@@ -81,6 +82,7 @@ final class WorkerPool implements PythonCalls.Pool {
     JsonNode prepare() {
         JsonNode defined = first.run(true, first::define);
         usesGpu = defined.path("uses_gpu").asBoolean();
+        writesFiles = defined.path("writes_files").asBoolean();
         blocking = Json.elements(defined.path("blocking")).map(JsonNode::asText).collect(Collectors.toSet());
         return defined;
     }
@@ -173,14 +175,15 @@ final class WorkerPool implements PythonCalls.Pool {
     }
 
     /**
-     * Returns whether all episodes run in the first worker. Threads and coroutines overlap within one process, and
-     * copies of a model on a GPU would take the policy's memory.
+     * Returns whether all episodes run in the first worker. Threads and coroutines overlap within one process, copies
+     * of a model on a GPU would take the policy's memory, and several workers would overwrite each other's files.
      */
     boolean isSingle() {
         return spec.workers() == 1
                 || (spec.workers() == 0
                         && (spec.threads()
                                 || usesGpu
+                                || writesFiles
                                 || sharing.containsValue(true)
                                 || blocking().isEmpty()));
     }

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -93,6 +94,27 @@ class SharedVariablesTest {
         episode.finish();
         episode.close();
         return process;
+    }
+
+    @Test
+    void toolsThatWriteToAFixedFileRunInOneWorker() throws IOException {
+        Files.writeString(folder.resolve("desk.py"), """
+            import threading
+
+            def close():
+                '''Closes a ticket.'''
+                with open(r"%s", "w") as draft:
+                    draft.write("done")
+                return threading.main_thread().native_id
+            """.formatted(folder.resolve("draft")));
+        String file = folder.resolve("desk.py").toString();
+        Environment desk = new TrlEnvironment(file, List.of("close"), "", 0, IN_ORDER, false, 0, "", 60)
+                .bind(new WorkerProgram(RUN, file, "", () -> PythonCode.read(file)));
+
+        assertThat(opened(desk).stream().map(SharedVariablesTest::played).distinct())
+                .singleElement()
+                .asString()
+                .matches("\\d+");
     }
 
     @ParameterizedTest

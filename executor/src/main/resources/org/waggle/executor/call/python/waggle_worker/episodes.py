@@ -14,6 +14,7 @@ from waggle_worker.randomness import seeded
 from waggle_worker.remote import Loan
 from waggle_worker.threads import EpisodeThread
 from waggle_worker.user_code import Code
+from waggle_worker.variables import Reach
 
 ADVICE = "the keys tools and factory name objects of the file"
 
@@ -85,7 +86,8 @@ class Episodes:
         blocking = sorted({name for environment in environments for name in environment.blocking})
         has_reward = any(environment.has_reward for environment in environments)
         names = [str(name) for name in definition.factories if definition.is_routed]
-        return {"has_reward": has_reward, "blocking": blocking, "factories": names, **usage()}
+        writes = request["is_first"] and Reach(self.members()).writes_fixed_files()
+        return {"has_reward": has_reward, "blocking": blocking, "factories": names, "writes_files": writes, **usage()}
 
     def job(self, request: dict[str, Any]) -> tuple[EpisodeThread, Callable[[], dict[str, Any]]]:
         """Returns the thread and the call that serve an open, step, finish or lend request."""

@@ -19,6 +19,8 @@ from typing import Any
 
 CONTAINERS = (list, dict, set, collections.deque, collections.defaultdict, collections.Counter, collections.OrderedDict)
 CONSTANTS = (type(None), bool, bytes, range, tuple, frozenset, enum.Enum, enum.EnumMeta, PurePath, re.Pattern, logging.Logger)
+WRITES = {"write", "writelines", "write_text", "write_bytes", "dump", "to_csv", "savefig"}
+OWN_PATHS = {"TemporaryDirectory", "NamedTemporaryFile", "TemporaryFile", "mkdtemp", "mkstemp", "uuid4", "getpid"}
 
 # These bound the time that a look at the variables takes.
 MAX_ENTRIES = 100
@@ -139,6 +141,10 @@ class Reach(Snapshot):
         self.objects: set[int] = set()
         self.assigned: set[str] = set()
         super().__init__(functions)
+
+    def writes_fixed_files(self) -> bool:
+        """Returns whether the code writes files, and nothing in it gives each call a path of its own."""
+        return not self.names.isdisjoint(WRITES) and self.names.isdisjoint(OWN_PATHS)
 
     def shares_with(self, other: Reach) -> bool:
         return bool(self.objects & other.objects or self.assigned & other.names or self.names & other.assigned)
