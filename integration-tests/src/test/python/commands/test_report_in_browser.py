@@ -14,10 +14,10 @@ RECIPE = Path(__file__).with_name("sums.yaml")
 @pytest.mark.slice
 def test_the_report_of_a_scheduled_run_first_warns_of_the_text_column_that_was_left_out(tmp_path, browser):
     data = tmp_path / "sums.jsonl"
-    anecdote = "<b>Ann</b> had {} apples in her basket, and then she found {} more under the old tree."
+    critique = "<b>Ann</b> had {} apples in her basket, and then she found {} more under the old tree."
     pairs = [(a, b) for a in range(20) for b in range(20)]
     data.write_text(
-        to_jsonl({"question": f"{a}+{b}=", "answer": str(a + b), "anecdote": anecdote.format(a, b)} for a, b in pairs)
+        to_jsonl({"question": f"{a}+{b}=", "answer": str(a + b), "critique": critique.format(a, b)} for a, b in pairs)
     )
     series = "scheduled={type: series, new-data: {settle-minutes: 0}, min-problems: 1}"
 
@@ -26,7 +26,7 @@ def test_the_report_of_a_scheduled_run_first_warns_of_the_text_column_that_was_l
 
     warning = browser.find_element(By.CSS_SELECTOR, "h1 + .facts ~ h2:first-of-type + .warnings li")
     assert warning.text.startswith("unread-columns")
-    assert "anecdote" in warning.text
+    assert "critique" in warning.text
     assert "<b>Ann</b> had" in warning.text
     assert warning.rect["y"] + warning.rect["height"] < browser.execute_script("return innerHeight")
     assert browser.execute_script("return document.documentElement.scrollWidth <= innerWidth")

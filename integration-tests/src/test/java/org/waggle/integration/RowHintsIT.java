@@ -287,7 +287,8 @@ class RowHintsIT {
                 .contains("hint: columns that are not read: prompt (");
         String sql = "SELECT to_json(array(named_struct('role', 'user', 'content', 'Hi'))) prompt";
         assertThat(shown("{type: table, held-out: 0, sql: \"%s\"}".formatted(sql), GRPO))
-                .contains("read as one text: column 'prompt'");
+                .contains("conversational")
+                .doesNotContain("read as one text");
     }
 
     @Test

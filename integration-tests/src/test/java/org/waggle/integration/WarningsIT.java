@@ -56,9 +56,9 @@ class WarningsIT {
                         .toList());
     }
 
-    private void writeRowsWithAnUnreadAnecdote() throws IOException {
+    private void writeRowsWithAnUnreadCritique() throws IOException {
         writeRows(
-                ", \"anecdote\": \"Ann had %d apples in her basket,\\u2028and then she found one more under the old tree.\"");
+                ", \"critique\": \"Ann had %d apples in her basket,\\u2028and then she found one more under the old tree.\"");
     }
 
     private Waggle.Outcome train(String... options) {
@@ -75,30 +75,30 @@ class WarningsIT {
 
     @Test
     void aWarningIsStoredOnceAndRepeatedInTheSummaryAndTheReport() throws IOException {
-        writeRowsWithAnUnreadAnecdote();
+        writeRowsWithAnUnreadCritique();
 
         Waggle.Outcome first = train();
         Waggle.Outcome again = train("--resume", "auto");
 
         assertThat(first.out())
-                .containsSubsequence("hint: ", "anecdote", "Done: sums", "warning     [unread-columns] ", "anecdote");
+                .containsSubsequence("hint: ", "critique", "Done: sums", "warning     [unread-columns] ", "critique");
         assertThat(again.out()).containsSubsequence("Already finished", "[unread-columns]");
         assertThat(Files.readAllLines(run.resolve("warnings.jsonl")))
                 .singleElement()
                 .asString()
-                .contains("\"name\":\"unread-columns\"", "anecdote", "\"step\":0");
+                .contains("\"name\":\"unread-columns\"", "critique", "\"step\":0");
         assertThat(Files.readString(run.resolve("report.html"))).containsSubsequence("<h1>", "unread-columns", "<svg");
     }
 
     @Test
     void aStrictRunThatStopsBeforeTrainingStartsAfreshOnceItsDataAreFixed() throws IOException {
-        writeRowsWithAnUnreadAnecdote();
+        writeRowsWithAnUnreadCritique();
 
         Waggle.Outcome stopped = train("--strict");
 
         assertThat(stopped.code()).isEqualTo(2);
         assertThat(stopped.err())
-                .contains("--allow-warnings unread-columns", "anecdote")
+                .contains("--allow-warnings unread-columns", "critique")
                 .doesNotContain("\tat ");
         assertThat(run.resolve("metrics.jsonl")).doesNotExist();
 
@@ -135,7 +135,7 @@ class WarningsIT {
 
     @Test
     void anAllowedWarningIsStillStored() throws IOException {
-        writeRowsWithAnUnreadAnecdote();
+        writeRowsWithAnUnreadCritique();
 
         Waggle.Outcome outcome = train("--set", "warnings={strict: true, allow: [unread-columns]}");
 
@@ -174,7 +174,7 @@ class WarningsIT {
 
     @Test
     void checkLeadsWithItsFindingsAndItsOutputIsARecipe() throws IOException {
-        writeRowsWithAnUnreadAnecdote();
+        writeRowsWithAnUnreadCritique();
 
         Waggle.Outcome checked = Waggle.spark("local[2]", "check", recipe);
         String copy =

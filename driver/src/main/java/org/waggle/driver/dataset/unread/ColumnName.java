@@ -35,6 +35,7 @@ public record ColumnName(List<String> words) {
     private static final Set<String> DESCRIPTIONS = set("meta metadata info extra extras");
     private static final Set<String> EXPLANATIONS =
             set("explanation explanations rationale reasoning thinking thought thoughts cot");
+    private static final Set<String> TESTS = set("test tests");
     private static final Set<String> REMARKS = set("critique justification reason reasons");
     private static final Set<String> REPLIES =
             set("answer answers label labels result output outputs response responses"
@@ -125,6 +126,7 @@ public record ColumnName(List<String> words) {
                         || isSolution()
                         || isExplanation()
                         || (isRating() && !last().equals("feedback"))
+                        || hasAny(TESTS)
                         || REMARKS.contains(last()));
     }
 
