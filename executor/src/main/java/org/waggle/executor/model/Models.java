@@ -215,8 +215,8 @@ public final class Models {
         if (recipe.adapter() instanceof Lora lora) {
             if (opened.spec().adapter() instanceof Lora) {
                 throw RunException.input(
-                        "Invalid models.%s.path: %s (must be a full model to add an adapter to; merge the"
-                                + " existing adapter with waggle export)",
+                        "Invalid models.%s.path: %s (must be a full model to add an adapter to; to go on training its"
+                                + " adapter, leave out the LoRA settings; to add another, merge it with waggle export)",
                         opened.spec().name(), recipe.path());
             }
             refuse(new LoraCheck(opened.spec().shape(), lora)
