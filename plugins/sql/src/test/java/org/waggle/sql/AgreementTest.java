@@ -23,7 +23,7 @@ import org.waggle.sql.database.SqlLimits;
 
 @Tag("slow")
 class AgreementTest {
-    private static final Function<Request, List<List<Object>>> TWO_AND_ONE = any -> List.of(List.of(2), List.of(1));
+    private static final List<List<Object>> TWO_AND_ONE = List.of(List.of(2), List.of(1));
 
     private final ReferenceQueries reward;
 
@@ -47,8 +47,8 @@ class AgreementTest {
     @Test
     void anotherOrderAQuotedNameAndAFailureAreNoDisagreement() {
         assertThatCode(() -> {
-                    check(Stream.of("SELECT id FROM orders WHERE id < 3 ORDER BY id"), TWO_AND_ONE);
-                    check(Stream.of("SELECT \"net price\" FROM orders", "SELECT cost FROM orders"), TWO_AND_ONE);
+                    check(Stream.of("SELECT id FROM orders WHERE id < 3 ORDER BY id"), any -> TWO_AND_ONE);
+                    check(Stream.of("SELECT \"net price\" FROM orders", "SELECT cost FROM orders"), any -> TWO_AND_ONE);
                     check(Stream.of("SELECT id FROM orders"), any -> {
                         throw RunException.input("Cannot resolve it");
                     });
@@ -61,7 +61,8 @@ class AgreementTest {
         Stream<String> usual =
                 IntStream.range(1, 120).mapToObj(terms -> "SELECT id FROM orders WHERE id < 3" + " + 0".repeat(terms));
 
-        assertThatThrownBy(() -> check(Stream.concat(usual, Stream.of("SELECT sign(id) FROM orders")), TWO_AND_ONE))
+        assertThatThrownBy(
+                        () -> check(Stream.concat(usual, Stream.of("SELECT sign(id) FROM orders")), any -> TWO_AND_ONE))
                 .hasMessageContaining("SELECT sign(id) FROM orders (on Spark, 2 rows instead of 4)");
     }
 }

@@ -111,11 +111,13 @@ public final class ColumnSurvey implements Serializable {
      * describes its row nor concerns the reply.
      */
     public List<String> possiblePromptParts() {
-        return contents.keySet().stream().filter(this::mayBelongToPrompt).toList();
+        return contents.entrySet().stream()
+                .filter(column -> mayBelongToPrompt(column.getKey(), column.getValue()))
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
-    private boolean mayBelongToPrompt(String path) {
-        ColumnContent content = contents.get(path);
+    private boolean mayBelongToPrompt(String path, ColumnContent content) {
         ColumnName name = ColumnName.of(ColumnPath.leaf(path));
         if (name.isAboutReply() || name.isSourceOfPrompt() || describesColumn(path)) {
             return false;
@@ -124,9 +126,9 @@ public final class ColumnSurvey implements Serializable {
         if (name.isPromptPart()) {
             return content.isUsual(mayVary ? content.marks() : content.phrases());
         }
-        boolean isText = name.isMetadata() && !name.isHeading()
-                ? content.isUsual(content.sentences())
-                : content.isUsual(content.phrases()) || content.isUsual(Math.min(content.lists(), content.marks()));
+        boolean isMetadata = name.isMetadata() && !name.isHeading();
+        long lists = Math.min(content.lists(), content.marks());
+        boolean isText = content.isUsual(isMetadata ? content.sentences() : Math.max(content.phrases(), lists));
         return (isText && mayVary) || (shared.areExplainedBy(path) && !name.isOrigin());
     }
 

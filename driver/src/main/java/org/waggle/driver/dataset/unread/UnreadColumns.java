@@ -2,6 +2,7 @@ package org.waggle.driver.dataset.unread;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -122,7 +123,7 @@ public record UnreadColumns(
                 .filter(path -> !isRead(path))
                 .findFirst()
                 .map(path -> WarningKind.AMBIGUOUS_COLUMN.of(
-                        unseen(path, survey.contents().get(path))));
+                        unseen(path, Objects.requireNonNull(survey.contents().get(path)))));
     }
 
     /** In a log, {@code answer} or {@code response} is what some model said. */
