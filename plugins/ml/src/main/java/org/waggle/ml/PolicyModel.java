@@ -329,13 +329,9 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
                 : model.model().limitsOfTurns();
         List<String> stop = model.model().stopStrings();
         if (hasEnvironment()) {
-            return model.played(
-                    table.toDF(),
-                    input,
-                    output,
-                    sampling(trained, model.episodeTokens(), stop),
-                    draws,
-                    new RowEnvironment(getOrDefault(environment), isSet(maxTokens())));
+            RowEnvironment named = new RowEnvironment(getOrDefault(environment), isSet(maxTokens()));
+            SamplingSettings settings = sampling(trained, model.episodeTokens(), stop);
+            return model.played(table.toDF(), input, output, settings, draws, named);
         }
         if (getOrDefault(environment).isEmpty()
                 && getOrDefault(replyCol).isEmpty()
