@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -70,7 +71,10 @@ class ReasoningLengthIT {
         Recipe opening = resolved(ReasoningModels.opening(folder.resolve("r1")));
 
         assertThat(opening.phases().get(0).sampling().orElseThrow().maxTokens()).isEqualTo(1024);
-        assertThat(opening.evaluators().get("held-out").sampling().maxTokens()).isEqualTo(1024);
+        assertThat(Objects.requireNonNull(opening.evaluators().get("held-out"))
+                        .sampling()
+                        .maxTokens())
+                .isEqualTo(1024);
         assertThat(opening.engine().slots()).isEqualTo(16);
         assertThat(resolved(qwen).longestCompletion()).isEqualTo(1024);
         assertThat(resolved(qwen, LENGTH + 100).longestCompletion()).isEqualTo(100);
