@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.commons.io.FileUtils;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
@@ -238,7 +237,11 @@ class AmbiguousDataIT {
 
     private PolicyModel trainedOn(Map<String, String> columns) throws IOException {
         Path trained = Files.createTempDirectory(folder, "trained");
-        FileUtils.copyDirectory(data.model().toFile(), trained.toFile());
+        try (Stream<Path> files = Files.list(data.model())) {
+            for (Path file : files.toList()) {
+                Files.copy(file, trained.resolve(file.getFileName()));
+            }
+        }
         Files.writeString(trained.resolve(SavedSettings.COLUMNS_FILE), StoredPrompts.writeColumns(columns));
         return new PolicyModel().setSource(trained.toString());
     }
