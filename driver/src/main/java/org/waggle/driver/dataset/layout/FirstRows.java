@@ -25,7 +25,7 @@ public record FirstRows(Storage storage, DataFormat format, FileStatus file) {
         if (format == DataFormat.PARQUET) {
             return schema.addTypes(ParquetFiles.types(storage, file.getPath()));
         }
-        read(column -> true, schema::add);
+        read(column -> true, MAX_ROWS, schema::add);
         return schema;
     }
 
@@ -35,17 +35,29 @@ public record FirstRows(Storage storage, DataFormat format, FileStatus file) {
         Predicate<Type> isNames = type -> type.getName().equals(column)
                 && LogicalTypeAnnotation.stringType().equals(type.getLogicalTypeAnnotation());
         List<String> values = new ArrayList<>();
-        read(isNames, row -> values.add(row.path(column).asText().strip()));
+        read(isNames, MAX_ROWS, row -> values.add(row.path(column).asText().strip()));
         return values.stream().filter(DataFormat.IMAGES::fits).toList();
     }
 
-    private void read(Predicate<Type> isWanted, Consumer<JsonNode> consumer) {
+    /** Returns whether the file has a row. */
+    public boolean hasRows() {
+        List<JsonNode> rows = new ArrayList<>();
+        read(type -> LogicalTypeAnnotation.stringType().equals(type.getLogicalTypeAnnotation()), 1, rows::add);
+        return !rows.isEmpty();
+    }
+
+    /** Passes on the first rows of a Parquet file, with only some top-level columns. */
+    public void columns(List<String> names, int rows, Consumer<JsonNode> consumer) {
+        read(type -> names.contains(type.getName()), rows, consumer);
+    }
+
+    private void read(Predicate<Type> isWanted, int rows, Consumer<JsonNode> consumer) {
         FileRecords.read(
                 storage,
                 format,
                 file,
                 isWanted,
-                MAX_ROWS,
+                rows,
                 record -> consumer.accept(LineDecoder.parsedOrMissing(record.text())));
     }
 }

@@ -39,6 +39,9 @@ public record FileSchemaInference(
         this(storage, path, ReadingModel.OF_TEXT, Optional.empty(), new SparkConf());
     }
 
+    /** The driver holds a whole row group to read its first rows. */
+    private static final long MAX_DRIVER_BYTES = 16L << 20;
+
     /**
      * Returns the file type.
      *
@@ -174,6 +177,12 @@ public record FileSchemaInference(
                         spark -> ReadFailure.translating(path, () -> {
                             reader.accept(ParquetRows.open(spark, path, files).located());
                             return files;
-                        })));
+                        })),
+                files.stream()
+                        .findFirst()
+                        .filter(file -> file.getLen() <= MAX_DRIVER_BYTES)
+                        .map(file -> new FirstRows(storage, DataFormat.PARQUET, file))
+                        // Spark may write an empty first part.
+                        .filter(FirstRows::hasRows));
     }
 }

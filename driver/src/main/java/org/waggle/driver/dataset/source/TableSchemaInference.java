@@ -26,6 +26,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.driver.dataset.format.DatasetFormats;
 import org.waggle.driver.dataset.format.PromptImageColumn;
 import org.waggle.driver.dataset.imagefolder.ImageColumns;
+import org.waggle.driver.dataset.layout.FirstRows;
 import org.waggle.driver.dataset.reader.ColumnText;
 import org.waggle.driver.dataset.reader.JsonColumns;
 import org.waggle.driver.dataset.reader.ReadFailure;
@@ -69,7 +70,8 @@ public final class TableSchemaInference {
 
     /** As {@link #columns(Dataset, String)}, for a particular model. */
     public static SortedMap<String, String> columns(Dataset<Row> rows, String path, ReadingModel model) {
-        return detection(List.of(rows.schema()), reader -> reader.accept(rows)).roles(path, model);
+        return detection(List.of(rows.schema()), reader -> reader.accept(rows), Optional.empty())
+                .roles(path, model);
     }
 
     /** Returns the column of each role from the types alone. A JSON column counts as a list, as most are. */
@@ -86,8 +88,10 @@ public final class TableSchemaInference {
      *
      * @param types its schema, or those of its files
      * @param rows passes the table to a reader; called only where the types do not decide, so it may start Spark
+     * @param first reads the first texts without Spark, if they are in a small file
      */
-    static ColumnDetection detection(List<StructType> types, Consumer<Consumer<Dataset<Row>>> rows) {
+    static ColumnDetection detection(
+            List<StructType> types, Consumer<Consumer<Dataset<Row>>> rows, Optional<FirstRows> first) {
         Map<String, StructField> json = jsonColumns(types);
         Schema schema = new Schema();
         types.forEach(schema::addTypes);
@@ -102,23 +106,25 @@ public final class TableSchemaInference {
                 .distinct()
                 .toList();
         if (!texts.isEmpty()) {
-            rows.accept(table -> sampleTexts(table, texts, schema));
+            Schema sampled = new Schema();
+            first.ifPresentOrElse(
+                    file -> file.columns(texts, SAMPLED_TEXTS, sampled::add),
+                    () -> rows.accept(table -> sampleTexts(table, texts, sampled)));
+            texts.stream().filter(sampled::hasValues).forEach(((ObjectNode) schema.samples())::putNull);
+            schema.addAll(sampled);
         }
         return new ColumnDetection(
                 schema, names -> rows.accept(table -> names.forEach(name -> measure(table, name, json, schema))));
     }
 
     /** A text may be a label, a conversation or a copy of other columns, which its type does not show. */
-    private static void sampleTexts(Dataset<Row> rows, List<String> names, Schema schema) {
+    private static void sampleTexts(Dataset<Row> rows, List<String> names, Schema sampled) {
         List<StructField> fields = Stream.of(rows.schema().fields())
                 .filter(field -> names.contains(field.name()))
                 .filter(field -> Collections.frequency(List.of(rows.columns()), field.name()) == 1)
                 .toList();
         Source.Encoded encoded = encoded(rows, fields);
-        Schema sampled = new Schema();
         decode(selected(rows, encoded).takeAsList(SAMPLED_TEXTS).iterator(), encoded.decoder(), sampled::add);
-        names.stream().filter(sampled::hasValues).forEach(((ObjectNode) schema.samples())::putNull);
-        schema.addAll(sampled);
     }
 
     private static void sample(Dataset<Row> rows, List<StructField> fields, Consumer<JsonNode> consumer) {
