@@ -18,13 +18,15 @@ public record DropWarnings(RowTask settings, Map<RowStatus, Long> counts) {
     /** Empty or unusable rows are usual up to one for this many training rows. */
     private static final int ROWS_PER_DROP = 20;
 
+    private static final int FEW_ROWS = 5;
+
     private static final List<RowStatus> UNUSABLE = List.of(RowStatus.TOO_LONG, RowStatus.UNTRAINED, RowStatus.INVALID);
 
     /** Returns the warnings. */
     public List<Warning> all() {
         List<Warning> warnings = new ArrayList<>();
         // Without any training row, the run fails with these counts.
-        if (count(RowStatus.TRAIN) > 0 && droppedUnasked() * ROWS_PER_DROP > count(RowStatus.TRAIN)) {
+        if (count(RowStatus.TRAIN) > 0 && areMany(droppedUnasked())) {
             warnings.add(WarningKind.MANY_ROWS_DROPPED.of("many rows cannot be used: %s, beside %s to train on (%s)"
                     .formatted(listed(UNUSABLE), Quote.rows(count(RowStatus.TRAIN)), remedy())));
         } else if (count(RowStatus.TRAIN) > 0
@@ -51,6 +53,11 @@ public record DropWarnings(RowTask settings, Map<RowStatus, Long> counts) {
                             .formatted(Quote.rows(count(RowStatus.IN_HELD_OUT)))));
         }
         return warnings;
+    }
+
+    /** A few rows of a small table say little about the rest, unless they are most of it. */
+    private boolean areMany(long dropped) {
+        return dropped * (dropped < FEW_ROWS ? 1 : ROWS_PER_DROP) > count(RowStatus.TRAIN);
     }
 
     /** Counts the rows that are dropped without a setting that says so. */
