@@ -127,7 +127,7 @@ def folder(remote):
     }
     values = {"url": remote.url, "secret": SECRET, "value": VALUE, "model": MODEL}
     files = {
-        "rows.jsonl": to_jsonl({"prompt": f"{VALUE} {n}", "note": f"{VALUE} note {n}"} for n in range(40)),
+        "rows.jsonl": to_jsonl({"prompt": f"{VALUE} {n}", "note": f"{VALUE}-note-{n}"} for n in range(40)),
         "recipe.yaml": json.dumps(recipe),
         "fit.py": (REWARD + FIT).format(**values, master=""),
         "fit_on_executors.py": (REWARD + FIT)
