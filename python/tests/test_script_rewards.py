@@ -290,17 +290,16 @@ def test_a_reward_keeps_state_if_it_changes_what_outlives_its_call():
     assert not any(map(keeps_state, [pure, Weighted(), lambda completions: [prices[one] for one in completions]]))
 
 
-@pytest.mark.parametrize("follows_trl", [True, False])
-def test_on_a_cluster_a_trl_script_keeps_a_reward_with_state(spark, tmp_path, follows_trl):
+def test_a_reward_with_state_stays_in_the_script(spark, tmp_path):
     seen = []
 
     def placed(reward):
-        placement = Placement("auto", False, [], tmp_path, {}, follows_trl)
+        placement = Placement("auto", False, [], tmp_path, {})
         list(overrides(spark, "grpo", {"base_model": {"path": "m"}, "reward": reward}, Environment(), placement))
         return list(placement.in_script.values())
 
     def recorded(completions, **_):
         seen.extend(completions)
 
-    assert placed(recorded) == [recorded] * follows_trl
+    assert placed(recorded) == [recorded]
     assert not placed(lambda completions, **_: [0.0] * len(completions))

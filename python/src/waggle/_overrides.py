@@ -89,7 +89,7 @@ def _entries(reward: Any, environment: Environment, placement: Placement) -> tup
     """Returns the recipe's rewards and environment. With one file, they run in one process, as they do in TRL."""
     own = list(functions(reward).values())
     is_open = placement.process == "auto" and not placement.prefers_script
-    if is_open and ((placement.follows_trl and any(map(keeps_state, own))) or need_script(own, placement.environment)):
+    if is_open and (any(map(keeps_state, own)) or need_script(own, placement.environment)):
         placement = replace(placement, prefers_script=True)
     if not environment.has_code:
         return channels(reward, placement.folder, placement), environment.environment

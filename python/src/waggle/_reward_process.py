@@ -52,7 +52,6 @@ class Placement:
         environment: The tools and factories, which always run on the executors.
         folder: Receives the pickles, and must exist until the run has started.
         in_script: Receives the functions that stay in the script, by channel.
-        follows_trl: Whether "auto" chooses the script on a cluster too, if a function may change its variables.
     """
 
     process: str
@@ -60,7 +59,6 @@ class Placement:
     environment: Sequence[Any]
     folder: Path
     in_script: dict[str, Callable[..., Any]]
-    follows_trl: bool = False
 
     def script_entry(self, channel: str, function: Callable[..., Any]) -> dict[str, str] | None:
         """Returns the recipe entry of a function that stays in the script; None for one that the executors call.

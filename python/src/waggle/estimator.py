@@ -383,9 +383,7 @@ class Method(Estimator[Model], CommonSettings, AssignableParams, SavedParams):
         script = self._script or Script()
         prefers_script = script.is_preferred and not is_remote(spark) and spark._jsc.isLocal()
         process = values.pop("reward_process", "auto")
-        placement = _reward_process.Placement(
-            process, prefers_script, environment.members, Path(scratch), script.functions, script.is_preferred
-        )
+        placement = _reward_process.Placement(process, prefers_script, environment.members, Path(scratch), script.functions)
         recipe = [*task, *overrides(spark, self.name, values, environment, placement)]
         folder = absolute(spark, run or base or f"runs/{self.name}")
 

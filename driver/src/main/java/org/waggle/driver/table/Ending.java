@@ -9,6 +9,7 @@ import org.apache.spark.sql.types.StructField;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.StopReason;
+import org.waggle.common.episode.Trajectory;
 import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.policy.ReasoningHabit;
 import org.waggle.executor.rollout.OpenedTags;
@@ -27,9 +28,20 @@ final class Ending {
     /** Returns the reason why a completion is unfinished; null if it is finished. */
     static @Nullable String reason(Completion completion) {
         if (completion.stop() == StopReason.LENGTH) {
-            return CUT + completion.length() + " tokens" + (completion.endsInReasoning() ? IN_REASONING : "");
+            return CUT + limit(completion) + (completion.endsInReasoning() ? IN_REASONING : "");
         }
         return completion.endsInReasoning() ? "ended" + IN_REASONING : null;
+    }
+
+    private static String limit(Completion completion) {
+        String tokens = completion.length() + " tokens";
+        return Trajectory.of(completion)
+                .map(episode -> switch (episode.end()) {
+                    case MAX_TURNS -> episode.turns().size() + " turns";
+                    case TRUNCATED -> "its environment";
+                    default -> tokens;
+                })
+                .orElse(tokens);
     }
 
     /** Returns the table with the tags that the model's chat template opens in the metadata of its completions. */

@@ -89,7 +89,7 @@ record BoundEnvironment(
             for (TrlCall reward : ownRewards().filter(this::runsHere).toList()) {
                 Seed seed =
                         own.get(0).groupSeed().at("reward").at(reward.reward().function());
-                List<InstanceRelay.Instance> instances = spec.factory().isEmpty() ? List.of() : loans.instances();
+                List<InstanceRelay.Instance> instances = getsInstances(reward) ? loans.instances() : List.of();
                 List<Map<String, String>> results = reward.precomputed(noted, seed, optionalColumns, instances);
                 for (int i = 0; i < own.size(); i++) {
                     extras.get(i).putAll(results.get(i));
@@ -105,15 +105,16 @@ record BoundEnvironment(
     }
 
     private List<TrlCall> liveRewards() {
-        return ownRewards()
-                .filter(reward -> reward.isTrl() && !spec.factory().isEmpty())
-                .toList();
+        return ownRewards().filter(this::getsInstances).toList();
+    }
+
+    private boolean getsInstances(TrlCall reward) {
+        return reward.isTrl() && !spec.factory().isEmpty();
     }
 
     /** The scoring stage may run on another executor, which has neither the instances nor the tools' variables. */
     private boolean runsHere(TrlCall reward) {
-        return reward.isTrl()
-                && (!spec.factory().isEmpty() || pool().tieTo(reward.reward().function()));
+        return getsInstances(reward) || pool().tieTo(reward.reward().function());
     }
 
     private Stream<TrlCall> ownRewards() {

@@ -25,6 +25,8 @@ import org.waggle.executor.Examples;
 import org.waggle.executor.call.python.PythonCode;
 import org.waggle.executor.call.python.WorkerMessages;
 import org.waggle.executor.call.python.WorkerProgram;
+import org.waggle.executor.score.reward.external.FunctionReward;
+import org.waggle.executor.score.reward.external.PythonReward;
 import org.waggle.executor.score.reward.external.TrainerState;
 import org.waggle.executor.score.reward.external.TrlReward;
 
@@ -70,11 +72,13 @@ class SharedVariablesTest {
         WorkerProgram.stopAll(RUN);
     }
 
-    private Environment shop(String factory, String function, int workers) throws IOException {
+    private Environment shop(String factory, String type, String function, int workers) throws IOException {
         String file = Files.writeString(folder.resolve("shop.py"), SHOP).toString();
         WorkerProgram program = new WorkerProgram(RUN, file, "", () -> PythonCode.read(file));
         List<String> tools = factory.isEmpty() ? List.of("close") : List.of();
-        TrlReward reward = new TrlReward(file, function, "", 60, TrlReward.Messages.TEXT, TrlReward.Location.EXECUTORS);
+        FunctionReward reward = type.equals("python")
+                ? new PythonReward(file, function, "", 60)
+                : new TrlReward(file, function, "", 60, TrlReward.Messages.TEXT, TrlReward.Location.EXECUTORS);
         return PythonEnvironment.withRewards(
                 new TrlEnvironment(file, tools, factory, 0, IN_ORDER, false, workers, "", 60).bind(program),
                 Map.of(function, reward.bind(program, TrainerState.NONE)),
@@ -118,9 +122,9 @@ class SharedVariablesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"'', done", "'', counted", "Shop, done"})
-    void theRewardSeesTheCallsOfAllEpisodes(String factory, String function) throws IOException {
-        Environment environment = shop(factory, function, 0);
+    @CsvSource({"'', trl, done", "'', trl, counted", "Shop, trl, done", "'', python, done", "Shop, python, done"})
+    void theRewardSeesTheCallsOfAllEpisodes(String factory, String type, String function) throws IOException {
+        Environment environment = shop(factory, type, function, 0);
         List<Episode> episodes = opened(environment);
         episodes.forEach(SharedVariablesTest::played);
 
@@ -135,7 +139,7 @@ class SharedVariablesTest {
     @ParameterizedTest
     @CsvSource({"free, 0", "done, 2"})
     void anotherRewardOrAStatedNumberKeepsSeveralWorkers(String function, int workers) throws IOException {
-        assertThat(opened(shop("", function, workers)))
+        assertThat(opened(shop("", "trl", function, workers)))
                 .map(SharedVariablesTest::played)
                 .doesNotHaveDuplicates();
     }
