@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -130,5 +131,21 @@ class MeaningOfDataIT {
 
     private String rows(String name, IntFunction<String> row) throws IOException {
         return data.file(name, IntStream.range(0, 10).mapToObj(row).toArray(String[]::new));
+    }
+
+    @Test
+    void oneLongDocumentCanBeMostOfACorpus() throws IOException {
+        DataPreview corpus = new DataPreview(Files.createDirectory(folder.resolve("corpus")));
+        String[] rows = IntStream.range(0, 40)
+                .mapToObj(n -> "{'text':'%s'}".formatted(("Note %d. ".formatted(n)).repeat(n == 0 ? 400 : 2)))
+                .toArray(String[]::new);
+        String task = corpus.file("a.jsonl", rows);
+
+        corpus.shown(task, "sft");
+        assertThat(corpus.refusals()).singleElement().asString().contains("82% of the text would be dropped, in 1 row");
+        corpus.shown(task, "sft", "task.truncate=keep-start");
+        assertThat(corpus.refusals()).isEmpty();
+        corpus.shown(task, "sft", "task.max-tokens=512");
+        assertThat(corpus.refusals()).isEmpty();
     }
 }

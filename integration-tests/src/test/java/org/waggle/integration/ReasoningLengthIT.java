@@ -108,7 +108,7 @@ class ReasoningLengthIT {
         assertThat(stopped.code()).isEqualTo(2);
         assertThat(stopped.err())
                 .contains(
-                        "2 of 2 completions were cut off inside their reasoning",
+                        "2 of 2 completions were cut off before their answer",
                         "--max-tokens above its default of 1024");
         assertThat(stated.out()).as(stated.err()).containsPattern("cut-off +1.0");
     }

@@ -59,8 +59,30 @@ class StructuredValuesIT {
                 .contains(json);
     }
 
+    @Test
+    void differentNumbersMayBeAlternativesOrThePartsOfOneAnswer() throws IOException {
+        String task = data.file("a.jsonl", "{'question':'Find the roots.','answer':['2','3']}");
+
+        assertThatThrownBy(() -> data.shown(task, GRPO, "rewards.r=math"))
+                .hasMessageContainingAll("lists different numbers", "task.columns.answer=answer");
+        assertThat(data.shown(task, GRPO, "rewards.r=math", "task.columns={prompt: question, answer: answer}"))
+                .contains("1 to train on");
+        assertThat(data.shown(task, GRPO, "rewards.r=exact-match")).contains("1 to train on");
+    }
+
+    @Test
+    void anAnswerThatIsMarkedAsWrongIsNoGroundTruth() throws IOException {
+        String row = "{'question':'7+5?','answer':'13',%s'label':false}";
+        String wrong = data.file("a.jsonl", row.formatted(""));
+        String judged = data.file("b.jsonl", row.replace("13", "12").formatted("'completion':'13',"));
+
+        assertThatThrownBy(() -> data.shown(wrong, GRPO, "rewards.r=math"))
+                .hasMessageContaining("column 'label' may mark this row's answer as wrong");
+        assertThat(data.shown(judged, GRPO, "rewards.r=math")).contains("ground truth: 12");
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"{'target':['3']}", "['3','three']", "[1,3]", "'{1, 3}'", "'{}'"})
+    @ValueSource(strings = {"{'target':['3']}", "['3','three']", "['3','3.0']", "[1,3]", "'{1, 3}'", "'{}'"})
     void listsAndSetsAreGroundTruths(String answer) throws IOException {
         String task = data.file("a.jsonl", "{'question':'Which?','answer':%s}".formatted(answer));
 

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import org.waggle.common.data.CutReasoning;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.GroupId;
 import org.waggle.common.data.LoggedMetrics;
@@ -27,11 +26,11 @@ public record EvaluationWorker(Guarded<Evaluator> evaluator, ChannelWorker chann
      *
      * @param metrics by name, finite
      * @param dropped number of completions that a reward failed on
-     * @param cut how many completions were cut off inside their reasoning
+     * @param cut how many completions were cut off before their answer
      * @param toolError describes a tool that lacked what it needs in one of the episodes; empty if none did
      */
     public record Measured(
-            GroupId group, SortedMap<String, Double> metrics, int dropped, CutReasoning cut, String toolError)
+            GroupId group, SortedMap<String, Double> metrics, int dropped, CutAnswers cut, String toolError)
             implements Serializable {}
 
     /** Scores and evaluates the groups, preserving their order. */
@@ -57,7 +56,9 @@ public record EvaluationWorker(Guarded<Evaluator> evaluator, ChannelWorker chann
                 .map(ToolError::described)
                 .findFirst()
                 .orElse("");
-        return new Measured(group.id(), metrics, scores.failed(), CutReasoning.of(group), toolError);
+        CutAnswers cut = CutAnswers.of(
+                group, CutAnswers.areCompared(readChannels().rewards().values()));
+        return new Measured(group.id(), metrics, scores.failed(), cut, toolError);
     }
 
     private SortedMap<String, Double> measure(Group group, ScoredGroup judged) {

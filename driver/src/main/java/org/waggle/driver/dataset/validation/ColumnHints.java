@@ -31,9 +31,7 @@ final class ColumnHints {
      * explicit roles turn detection off.
      */
     static String asAnswer(RowTask settings, String column) {
-        Map<String, String> roles = new LinkedHashMap<>(settings.columns());
-        roles.put(RowTask.ANSWER, column);
-        return "if '%s' is the answer, use %s".formatted(column, options(roles));
+        return "if '%s' is the answer, use %s".formatted(column, options(settings, RowTask.ANSWER, column));
     }
 
     static String options(Map<String, String> roles) {
@@ -41,5 +39,15 @@ final class ColumnHints {
                 .map(role -> "task.columns." + role.getKey() + "="
                         + (ColumnTemplate.is(role.getValue()) ? new TextNode(role.getValue()) : role.getValue()))
                 .toArray(String[]::new));
+    }
+
+    /**
+     * Returns the options that give a role to a column. They list the other roles too, since stating one ends
+     * detection.
+     */
+    static String options(RowTask settings, String role, String column) {
+        Map<String, String> roles = new LinkedHashMap<>(settings.columns());
+        roles.put(role, column);
+        return options(roles);
     }
 }

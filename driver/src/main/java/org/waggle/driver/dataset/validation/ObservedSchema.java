@@ -106,6 +106,7 @@ public record ObservedSchema(
         survey.prompts().warning().ifPresent(warnings::add);
         warnings.addAll(survey.rewards().warnings(consumers.train().rewards()));
         warnings.addAll(survey.labels().warnings(consumers.phases()));
+        warnings.addAll(survey.texts().warnings());
         warnings.addAll(survey.hints().warnings(locations));
         return warnings;
     }

@@ -16,6 +16,7 @@ public record PartitionSurvey(
         LabelBalance labels,
         LabelClasses classes,
         LongestParts longest,
+        LongTexts texts,
         HintCounts hints)
         implements Serializable {
     /** Creates a survey of no rows. */
@@ -29,6 +30,7 @@ public record PartitionSurvey(
                 new LabelBalance(),
                 new LabelClasses(),
                 new LongestParts(),
+                new LongTexts(),
                 new HintCounts());
     }
 
@@ -45,7 +47,7 @@ public record PartitionSurvey(
     }
 
     boolean isEmpty() {
-        return rewards.rows() == 0 && hints.isEmpty();
+        return rewards.rows() == 0 && hints.isEmpty() && texts.isEmpty();
     }
 
     /** Adds the survey of later rows. */
@@ -57,6 +59,7 @@ public record PartitionSurvey(
         labels.addAll(later.labels);
         classes.addAll(later.classes);
         longest.addAll(later.longest);
+        texts.addAll(later.texts);
         hints.addAll(later.hints);
     }
 }

@@ -44,7 +44,10 @@ public record RequiredColumnsCheck(RowTask settings, RequiredColumns required) i
                 && !problem.extra().containsKey(RowTask.COMPLETION)) {
             checkAnswer(row, problem);
         }
+        Consumers consumers = required.consumers();
+        Map<String, Reward> rewards = (heldOut ? consumers.heldOut() : consumers.train()).rewards();
         if (settings.hasDetectedColumns()) {
+            new GroundTruth(settings, problem).check(rewards);
             new StructuredValues(settings, row, problem).check(required, heldOut);
         }
         if (!heldOut && required.label()) {
@@ -56,8 +59,7 @@ public record RequiredColumnsCheck(RowTask settings, RequiredColumns required) i
         if (settings.hasPreferences() && problem.extra().containsKey(RowTask.MARGIN)) {
             checkLabel(row, problem, RowTask.MARGIN, Labels::margin);
         }
-        Consumers consumers = required.consumers();
-        checkRewards(row, problem, (heldOut ? consumers.heldOut() : consumers.train()).rewards());
+        checkRewards(row, problem, rewards);
         if (!heldOut) {
             consumers.phases().forEach(phase -> phase.validate(settings, problem));
         }

@@ -169,6 +169,12 @@ public record RowValidator(
             Split own = isHeldOut ? Split.HELD_OUT : Split.TRAIN;
             fitted =
                     fitted(row, new RequiredNames(settings, required.consumers().of(own)).addedTo(problem), own);
+            if (!isHeldOut && keepsWholeDocuments()) {
+                observers
+                        .survey()
+                        .texts()
+                        .add(ProblemLength.characters(problem), fitted.excess().isEmpty());
+            }
             if (fitted.excess().isEmpty()) {
                 RowStatus status = isHeldOut ? RowStatus.HELD_OUT : trainingStatus(problem);
                 observers.lengths().accept(fitted.length().total());
@@ -192,6 +198,11 @@ public record RowValidator(
                     location.get(), fitted.excess(), Term.SET_ADVICE.of("task.too-long=drop"));
         }
         return ValidatedRows.counted(RowStatus.TOO_LONG);
+    }
+
+    /** Whether the rows are plain documents, and no setting says what to do with long ones. */
+    private boolean keepsWholeDocuments() {
+        return RowTask.isPlainText(settings.columns()) && settings.maxTokens() == 0 && trl().isEmpty();
     }
 
     /**

@@ -12,7 +12,6 @@ import java.util.stream.IntStream;
 import org.apache.spark.api.java.JavaRDD;
 import org.waggle.common.arrow.ScoredGroupCodec;
 import org.waggle.common.data.Attachment;
-import org.waggle.common.data.CutReasoning;
 import org.waggle.common.data.GroupId;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.message.Term;
@@ -21,6 +20,7 @@ import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.train.context.RunContext;
 import org.waggle.driver.train.plan.Step;
 import org.waggle.driver.train.stage.ScoreStage.Scored;
+import org.waggle.executor.score.CutAnswers;
 
 /** Looks at the scored completions of a phase's first step, in one pass over the cached groups. */
 public final class Review {
@@ -29,14 +29,13 @@ public final class Review {
     private record Sample(GroupId group, int sample, double reward) implements Serializable {}
 
     /** The examples that a group has, if any. */
-    private record Found(GroupId group, Map<Sample, ScoredExample> examples, CutReasoning cut)
-            implements Serializable {}
+    private record Found(GroupId group, Map<Sample, ScoredExample> examples, CutAnswers cut) implements Serializable {}
 
     /**
      * Returns lines with the best and the worst completion. Returns nothing, and starts no job, in later steps, for
      * recorded completions, for phases without rewards and for models that write no text.
      *
-     * @throws org.waggle.common.failure.RunException if too many were cut off inside their reasoning
+     * @throws org.waggle.common.failure.RunException if too many were cut off before their answer
      */
     public static List<String> of(RunContext context, Step step, Scored scored) {
         boolean isText = context.specs().get(0).modality().mediaType().equals(Attachment.TEXT);
@@ -46,10 +45,11 @@ public final class Review {
         List<Sample> shown = extremes(scored);
         context.describe(step.stage("score"));
         Map<Sample, ScoredExample> examples = new HashMap<>();
-        List<Found> found = collect(scored, shown);
+        boolean areCompared = CutAnswers.areCompared(
+                context.recipe().of(step.phase()).rewards().values());
+        List<Found> found = collect(scored, shown, areCompared);
         found.forEach(group -> examples.putAll(group.examples()));
-        requireRoom(
-                context, step.phase(), found.stream().map(Found::cut).reduce(CutReasoning.NONE, CutReasoning::plus));
+        requireRoom(context, step.phase(), found.stream().map(Found::cut).reduce(CutAnswers.NONE, CutAnswers::plus));
         return lines(
                 step,
                 shown.stream()
@@ -57,7 +57,7 @@ public final class Review {
                         .toList());
     }
 
-    private static void requireRoom(RunContext context, PhaseRecipe phase, CutReasoning cut) {
+    private static void requireRoom(RunContext context, PhaseRecipe phase, CutAnswers cut) {
         phase.sampling()
                 .ifPresent(settings -> cut.requireAtMost(
                         context.recipe().validation().maxCutReasoning(),
@@ -76,22 +76,22 @@ public final class Review {
         return ranked.size() < 2 ? ranked : List.of(ranked.get(0), ranked.get(ranked.size() - 1));
     }
 
-    private static List<Found> collect(Scored scored, List<Sample> shown) {
+    private static List<Found> collect(Scored scored, List<Sample> shown, boolean areCompared) {
         JavaRDD<Found> found = scored.batches()
                 .flatMap(batch -> ScoredGroupCodec.decode(batch).stream()
-                        .map(group -> examine(group, shown))
+                        .map(group -> examine(group, shown, areCompared))
                         .iterator());
         return Transfers.collectSorted(found, Comparator.comparing(Found::group));
     }
 
-    private static Found examine(ScoredGroup scored, List<Sample> shown) {
+    private static Found examine(ScoredGroup scored, List<Sample> shown, boolean areCompared) {
         GroupId id = scored.group().id();
         Map<Sample, ScoredExample> examples = new HashMap<>();
         shown.stream()
                 .filter(sample -> sample.group().equals(id))
                 .forEach(sample -> examples.put(
                         sample, ScoredExample.of(scored, scored.group().place(sample.sample()))));
-        return new Found(id, examples, CutReasoning.of(scored.group()));
+        return new Found(id, examples, CutAnswers.of(scored.group(), areCompared));
     }
 
     private static List<String> lines(Step step, List<ScoredExample> examples) {

@@ -11,7 +11,6 @@ import java.util.stream.Collectors;
 import org.apache.spark.api.java.JavaRDD;
 import org.waggle.common.arrow.ArrowBatch;
 import org.waggle.common.arrow.GroupCodec;
-import org.waggle.common.data.CutReasoning;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
 import org.waggle.common.failure.RunException;
@@ -38,6 +37,7 @@ import org.waggle.executor.rollout.SingleTurns;
 import org.waggle.executor.rollout.inference.EpisodeRunner;
 import org.waggle.executor.rollout.sampler.PlainSampler;
 import org.waggle.executor.score.ChannelWorker;
+import org.waggle.executor.score.CutAnswers;
 import org.waggle.executor.score.EvaluationWorker;
 import org.waggle.executor.score.EvaluationWorker.Measured;
 import org.waggle.executor.score.ScoreWorker;
@@ -71,7 +71,7 @@ public final class EvaluationStage {
     /**
      * Creates the stage for GPUs that the recipe's slots may not have been chosen for.
      *
-     * @param maxCutReasoning the share of an evaluator's completions that may be cut off inside their reasoning
+     * @param maxCutReasoning the share of an evaluator's completions that may be cut off before their answer
      */
     public EvaluationStage(
             RunContext context, Supplier<List<Model>> initial, SlotPlanner slots, double maxCutReasoning) {
@@ -131,7 +131,7 @@ public final class EvaluationStage {
                 : Term.KEY.of("max-tokens") + " of the evaluator " + name;
         problems.stream()
                 .map(Measured::cut)
-                .reduce(CutReasoning.NONE, CutReasoning::plus)
+                .reduce(CutAnswers.NONE, CutAnswers::plus)
                 .requireAtMost(
                         maxCutReasoning, "evaluate", limit, evaluator.sampling().maxTokens());
     }

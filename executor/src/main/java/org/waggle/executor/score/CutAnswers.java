@@ -1,0 +1,74 @@
+package org.waggle.executor.score;
+
+import java.io.Serializable;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import org.waggle.common.data.Completion;
+import org.waggle.common.data.Group;
+import org.waggle.common.data.StopReason;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.Components;
+import org.waggle.common.spi.Reward;
+import org.waggle.common.spi.Verifier;
+import org.waggle.executor.score.reward.answer.FinalAnswer;
+
+/**
+ * Counts the completions that reached the token limit before their answer. Verifiers score those 0 whatever the model
+ * can do, so a score says little if they are many, and training would only teach brevity.
+ *
+ * @param cut the number of such completions
+ * @param all the number of all completions
+ */
+public record CutAnswers(int cut, int all) implements Serializable {
+    /** The count of no completions. */
+    public static final CutAnswers NONE = new CutAnswers(0, 0);
+
+    /** Returns whether one of the rewards compares a completion's final answer with the ground truth. */
+    public static boolean areCompared(Collection<Reward> rewards) {
+        return rewards.stream()
+                .flatMap(reward -> Components.all(reward, Verifier.class).stream())
+                .anyMatch(verifier -> verifier.neededColumns(Set.of()).contains("answer"));
+    }
+
+    /**
+     * Counts the completions of a group.
+     *
+     * @param areCompared what {@link #areCompared} returns. If false, whatever follows the reasoning is an answer.
+     */
+    public static CutAnswers of(Group group, boolean areCompared) {
+        List<Completion> completions = group.completions();
+        long cut = completions.stream()
+                .filter(each -> each.stop() == StopReason.LENGTH)
+                .filter(each -> each.endsInReasoning() || (areCompared && statesNoAnswer(each)))
+                .count();
+        return new CutAnswers((int) cut, completions.size());
+    }
+
+    /** An episode also counts as cut off when it runs out of turns, which more tokens would not change. */
+    private static boolean statesNoAnswer(Completion completion) {
+        return !completion.extra().containsKey(Completion.EPISODE)
+                && FinalAnswer.of(completion.reply()).isEmpty();
+    }
+
+    /** Returns the sum of two counts. */
+    public CutAnswers plus(CutAnswers other) {
+        return new CutAnswers(cut + other.cut, all + other.all);
+    }
+
+    /**
+     * Fails if more than a share of the completions was cut off.
+     *
+     * @param work what cannot be done, such as {@code evaluate}
+     * @param limit the name of the setting to raise
+     * @param tokens that setting's value
+     */
+    public void requireAtMost(double share, String work, String limit, int tokens) {
+        if (cut > share * all) {
+            throw RunException.input(
+                    "Cannot %s: %d of %d completions were cut off before their answer (raise %s above its default of"
+                            + " %d, or state that value to accept this)",
+                    work, cut, all, limit, tokens);
+        }
+    }
+}
