@@ -39,13 +39,6 @@ public record FirstRows(Storage storage, DataFormat format, FileStatus file) {
         return values.stream().filter(DataFormat.IMAGES::fits).toList();
     }
 
-    /** Returns whether the file has a row. */
-    public boolean hasRows() {
-        List<JsonNode> rows = new ArrayList<>();
-        read(type -> LogicalTypeAnnotation.stringType().equals(type.getLogicalTypeAnnotation()), 1, rows::add);
-        return !rows.isEmpty();
-    }
-
     /** Passes on the first rows of a Parquet file, with only some top-level columns. */
     public void columns(List<String> names, int rows, Consumer<JsonNode> consumer) {
         read(type -> names.contains(type.getName()), rows, consumer);

@@ -181,8 +181,6 @@ public record FileSchemaInference(
                 files.stream()
                         .findFirst()
                         .filter(file -> file.getLen() <= MAX_DRIVER_BYTES)
-                        .map(file -> new FirstRows(storage, DataFormat.PARQUET, file))
-                        // Spark may write an empty first part.
-                        .filter(FirstRows::hasRows));
+                        .map(file -> new FirstRows(storage, DataFormat.PARQUET, file)));
     }
 }

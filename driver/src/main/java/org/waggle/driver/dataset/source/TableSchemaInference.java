@@ -97,7 +97,7 @@ public final class TableSchemaInference {
         types.forEach(schema::addTypes);
         json.keySet().forEach(((ObjectNode) schema.samples())::putNull);
         if (!json.isEmpty()) {
-            rows.accept(table -> sample(table, List.copyOf(json.values()), schema::addTypes));
+            rows.accept(table -> sample(table, List.copyOf(json.values()), SAMPLED_ROWS, schema::addTypes));
         }
         List<String> texts = types.stream()
                 .flatMap(type -> Stream.of(type.fields()))
@@ -105,11 +105,14 @@ public final class TableSchemaInference {
                 .map(StructField::name)
                 .distinct()
                 .toList();
+        // A text may be a label, a conversation or a copy of other columns, which its type does not show.
         if (!texts.isEmpty()) {
             Schema sampled = new Schema();
-            first.ifPresentOrElse(
-                    file -> file.columns(texts, SAMPLED_TEXTS, sampled::add),
-                    () -> rows.accept(table -> sampleTexts(table, texts, sampled)));
+            first.ifPresent(file -> file.columns(texts, SAMPLED_TEXTS, sampled::add));
+            // Spark may write an empty first part.
+            if (sampled.names().isEmpty()) {
+                rows.accept(table -> sample(table, unique(table, texts), SAMPLED_TEXTS, sampled::add));
+            }
             texts.stream().filter(sampled::hasValues).forEach(((ObjectNode) schema.samples())::putNull);
             schema.addAll(sampled);
         }
@@ -117,19 +120,16 @@ public final class TableSchemaInference {
                 schema, names -> rows.accept(table -> names.forEach(name -> measure(table, name, json, schema))));
     }
 
-    /** A text may be a label, a conversation or a copy of other columns, which its type does not show. */
-    private static void sampleTexts(Dataset<Row> rows, List<String> names, Schema sampled) {
-        List<StructField> fields = Stream.of(rows.schema().fields())
+    private static List<StructField> unique(Dataset<Row> rows, List<String> names) {
+        return Stream.of(rows.schema().fields())
                 .filter(field -> names.contains(field.name()))
                 .filter(field -> Collections.frequency(List.of(rows.columns()), field.name()) == 1)
                 .toList();
-        Source.Encoded encoded = encoded(rows, fields);
-        decode(selected(rows, encoded).takeAsList(SAMPLED_TEXTS).iterator(), encoded.decoder(), sampled::add);
     }
 
-    private static void sample(Dataset<Row> rows, List<StructField> fields, Consumer<JsonNode> consumer) {
+    private static void sample(Dataset<Row> rows, List<StructField> fields, int count, Consumer<JsonNode> consumer) {
         Source.Encoded encoded = encoded(rows, fields);
-        decode(selected(rows.limit(SAMPLED_ROWS), encoded).toLocalIterator(), encoded.decoder(), consumer);
+        decode(selected(rows, encoded).takeAsList(count).iterator(), encoded.decoder(), consumer);
     }
 
     private static Map<String, StructField> jsonColumns(List<StructType> types) {

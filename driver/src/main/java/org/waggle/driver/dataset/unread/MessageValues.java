@@ -24,7 +24,7 @@ final class MessageValues {
     /** The probes of the template check these keys. */
     private static final Set<String> TOOLS = Set.of("tools", "functions", "function_calls");
 
-    /** They also check the last turn's reasoning, if it is text. Templates drop that of earlier turns on purpose. */
+    /** Reasoning that is text has checks of its own, which stop a run if a trained turn loses it. */
     private static final Set<String> REASONING = Set.of("reasoning_content", "reasoning", "thinking");
 
     /** The last words of keys that APIs' logs, WildChat, LMSYS, OASST and other trainers add to a message. */

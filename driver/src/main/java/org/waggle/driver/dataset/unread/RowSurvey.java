@@ -1,6 +1,7 @@
 package org.waggle.driver.dataset.unread;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,17 +38,19 @@ public record RowSurvey(RowTask settings, PromptInspection prompts, TextConversi
     public void inspect(JsonNode row, Problem problem, Findings findings, Supplier<Row> place) throws BadRow {
         MessageParts parts = new MessageParts(settings);
         Map<Finding, Slot> optional = new LinkedHashMap<>();
-        parts.of(row)
-                .forEach(slot -> optional.merge(
-                        slot.finding(),
-                        slot,
-                        (first, next) ->
-                                MessageValues.isEssential(first) || !MessageValues.isEssential(next) ? first : next));
+        Set<Finding> essential = new HashSet<>();
+        for (Slot slot : parts.of(row)) {
+            optional.putIfAbsent(slot.finding(), slot);
+            if (!essential.contains(slot.finding()) && MessageValues.isEssential(slot)) {
+                essential.add(slot.finding());
+                optional.put(slot.finding(), slot);
+            }
+        }
         EffectProbe probe = new EffectProbe(parts, encoder);
         optional.forEach((part, slot) -> findings.add(
                 part,
                 part.kind() == Kind.PART_TYPE ? slot.owner() : slot.value(),
-                MessageValues.isEssential(slot),
+                essential.contains(part),
                 place,
                 () -> probe.of(row, part)));
         Map<Finding, JsonNode> certain = conversions.of(row, problem);

@@ -74,8 +74,7 @@ public record UnreadColumns(
     private Optional<Warning> ambiguity(String column, ColumnContent content, boolean sharePrompts) {
         boolean marksSplits = content.splits() == content.rows()
                 || SPLIT_FLAG.matcher(ColumnPath.leaf(column)).matches();
-        if (marksSplits
-                && !(settings.heldOut() instanceof HeldOut.Share || settings.heldOut() instanceof HeldOut.Count)) {
+        if (marksSplits && !settings.heldOut().splitsByHash()) {
             return Optional.of(
                     WarningKind.AMBIGUOUS_COLUMN.of(
                             "column %s seems to mark splits, with values such as %s, but all its rows would be trained on (%s)"

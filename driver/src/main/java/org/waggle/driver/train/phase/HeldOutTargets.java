@@ -9,7 +9,6 @@ import org.waggle.common.message.Term;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.driver.dataset.snapshot.SnapshotTask;
-import org.waggle.executor.prompt.task.HeldOut;
 
 /** Checks that a supervised phase can measure the validation loss by which its best checkpoint is chosen. */
 public final class HeldOutTargets {
@@ -24,8 +23,7 @@ public final class HeldOutTargets {
         if (!(recipe.task() instanceof SnapshotTask rows)
                 || !recipe.evaluators().isEmpty()
                 || rows.size(Split.HELD_OUT) == 0
-                || rows.settings().heldOut() instanceof HeldOut.Share
-                || rows.settings().heldOut() instanceof HeldOut.Count) {
+                || rows.settings().heldOut().splitsByHash()) {
             return;
         }
         for (PhaseRecipe phase : recipe.phases()) {

@@ -35,7 +35,12 @@ public sealed interface HeldOut extends Component {
 
     /** Returns whether the split is taken from the training data, rather than read from data of its own. */
     default boolean splitsTrainingData() {
-        return this instanceof Share || this instanceof Count || this instanceof Marked;
+        return splitsByHash() || this instanceof Marked;
+    }
+
+    /** Returns whether hashes alone choose the held-out rows, whatever the data says about its splits. */
+    default boolean splitsByHash() {
+        return this instanceof Share || this instanceof Count;
     }
 
     /** Returns whether a column of the training data says which of its rows are held out. */
