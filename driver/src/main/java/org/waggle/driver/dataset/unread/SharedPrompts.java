@@ -2,18 +2,29 @@ package org.waggle.driver.dataset.unread;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.Serializable;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.waggle.common.data.Problem;
 import org.waggle.executor.prompt.task.RowTask;
 
-/** Finds the unread columns that explain why rows with the same prompt have different replies. */
+/**
+ * Finds the unread columns that explain why rows with the same prompt have different replies. It compares the rows of
+ * the prompts with the lowest hashes, which are the same whatever the partitions and the order of the rows.
+ */
 final class SharedPrompts implements Serializable {
     private static final long serialVersionUID = 1;
 
-    /** The prompts of a partition that later rows are compared with. */
-    private static final int REMEMBERED = 4096;
+    /** The distinct rows that are compared. The driver gets this many from each partition. */
+    private static final int SAMPLED = 512;
+
+    /** An odd factor, which scatters the neighboring hashes of similar texts. */
+    private static final int SCATTER = 0x9E3779B9;
 
     /** A column explains the replies if it differs in nearly all such rows, and they are more than a few. */
     private static final double NEARLY_ALL = 0.9;
@@ -21,22 +32,24 @@ final class SharedPrompts implements Serializable {
     private static final int ROWS_PER_CONFLICT = 10;
     private static final int MIN_CONFLICTS = 3;
 
-    private final transient Map<Integer, First> firsts = new HashMap<>();
-    private final Map<String, Long> differing = new HashMap<>();
-    private long compared;
-    private long conflicts;
+    /** The upper half of a key is the hash of the prompt, and the lower that of the rest. */
+    private final NavigableMap<Long, Copies> sample = new TreeMap<>();
 
-    /** The hashes of the reply and of the unread texts in the first row of a prompt. */
-    private record First(int reply, Map<String, Integer> texts) {}
+    /** The hashes of the prompt, the reply and the unread texts of some equal rows. */
+    private record Copies(int prompt, int reply, Map<String, Integer> texts, long rows) implements Serializable {
+        Copies and(Copies more) {
+            return new Copies(prompt, reply, texts, rows + more.rows);
+        }
+
+        boolean differsIn(String path, Copies other) {
+            Integer text = texts.get(path);
+            return text != null && !text.equals(other.texts.get(path));
+        }
+    }
 
     /** Adds a row, given its unread values by path. */
     void add(Problem problem, Map<String, JsonNode> unread) {
-        int prompt = List.of(problem.prompt(), problem.chat()).hashCode();
-        First first = firsts.get(prompt);
-        if (first == null && firsts.size() == REMEMBERED) {
-            return;
-        }
-        compared++;
+        int prompt = SCATTER * List.of(problem.prompt(), problem.chat()).hashCode();
         int reply = List.of(problem.answer(), problem.extra().getOrDefault(RowTask.COMPLETION, ""))
                 .hashCode();
         Map<String, Integer> texts = new HashMap<>();
@@ -45,25 +58,39 @@ final class SharedPrompts implements Serializable {
                 texts.put(path, value.hashCode());
             }
         });
-        if (first == null) {
-            firsts.put(prompt, new First(reply, texts));
-        } else if (first.reply() != reply) {
-            conflicts++;
-            texts.entrySet().stream()
-                    .filter(text -> !text.getValue().equals(first.texts().get(text.getKey())))
-                    .forEach(text -> differing.merge(text.getKey(), 1L, Long::sum));
+        long rest = Integer.toUnsignedLong(SCATTER * (SCATTER * reply + texts.hashCode()));
+        keep(((long) prompt << Integer.SIZE) | rest, new Copies(prompt, reply, Map.copyOf(texts), 1));
+    }
+
+    private void keep(long key, Copies copies) {
+        sample.merge(key, copies, Copies::and);
+        if (sample.size() > SAMPLED) {
+            sample.pollLastEntry();
         }
     }
 
     void addAll(SharedPrompts later) {
-        compared += later.compared;
-        conflicts += later.conflicts;
-        later.differing.forEach((path, rows) -> differing.merge(path, rows, Long::sum));
+        later.sample.forEach(this::keep);
     }
 
     boolean areExplainedBy(String path) {
+        long compared = 0;
+        long conflicts = 0;
+        long differing = 0;
+        for (List<Copies> ofPrompt : sample.values().stream()
+                .collect(Collectors.groupingBy(Copies::prompt))
+                .values()) {
+            Copies usual = Collections.max(ofPrompt, Comparator.comparingLong(Copies::rows));
+            for (Copies each : ofPrompt) {
+                compared += each.rows();
+                if (each.reply() != usual.reply()) {
+                    conflicts += each.rows();
+                    differing += each.differsIn(path, usual) ? each.rows() : 0;
+                }
+            }
+        }
         return conflicts >= MIN_CONFLICTS
                 && conflicts * ROWS_PER_CONFLICT >= compared
-                && differing.getOrDefault(path, 0L) >= NEARLY_ALL * conflicts;
+                && differing >= NEARLY_ALL * conflicts;
     }
 }

@@ -1,0 +1,42 @@
+package org.waggle.driver.dataset.unread;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.TextNode;
+import java.util.Map;
+import java.util.function.IntFunction;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.waggle.common.data.Chat;
+import org.waggle.common.data.Problem;
+
+class SharedPromptsTest {
+    /** Surveys a table whose first half is French, and whose second half is German. */
+    private static SharedPrompts surveyed(int rows, int partitions, IntFunction<String> prompts) {
+        SharedPrompts all = new SharedPrompts();
+        int size = rows / partitions;
+        for (int start = 0; start < rows; start += size) {
+            SharedPrompts partition = new SharedPrompts();
+            for (int row = start; row < start + size; row++) {
+                partition.add(
+                        new Problem("" + row, prompts.apply(row), new Chat(""), "Reply " + row, Map.of()),
+                        Map.of(
+                                "language", new TextNode(row < rows / 2 ? "French" : "German"),
+                                "region", new TextNode("North")));
+            }
+            all.addAll(partition);
+        }
+        return all;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"20, 1", "20, 2", "20, 20", "10000, 1", "10000, 2", "10000, 50"})
+    void aColumnExplainsTheRepliesWhateverThePartitions(int rows, int partitions) {
+        SharedPrompts twice = surveyed(rows, partitions, row -> "Text " + row % (rows / 2));
+
+        assertThat(twice.areExplainedBy("language")).isTrue();
+        assertThat(twice.areExplainedBy("region")).isFalse();
+        assertThat(surveyed(rows, partitions, row -> "Text " + row).areExplainedBy("language"))
+                .isFalse();
+    }
+}
