@@ -12,11 +12,11 @@ import org.waggle.common.storage.UserEnvironment;
 public enum WarningKind {
     // Data
     UNREAD_COLUMNS(
-            "Columns or nested fields that are not read hold further replies, metadata, or short values that tell rows apart, such as a weight. Text that may belong to the prompt is an `ambiguous-column`. Give one a role in `task.columns`, join several with a template such as `prompt: \"{body} {question}\"`, or select rows with SQL. Setting `task.columns` confirms that the others are not needed. In a `waggle.trl` script, move the value into the prompt with `dataset.map`, or remove the column."),
+            "Columns or nested fields that are not read hold further replies, metadata, or short values that tell rows apart, such as a tolerance. Text that may belong to the prompt is an `ambiguous-column`. Give one a role in `task.columns`, join several with a template such as `prompt: \"{body} {question}\"`, or select rows with SQL. Setting `task.columns` confirms that the others are not needed. In a `waggle.trl` script, move the value into the prompt with `dataset.map`, or remove the column."),
     UNREAD_IMAGES(
             "The data have a column of images, video or audio that has no role, so the model answers without seeing them. For a model that reads images, add `prompt_images: COLUMN` to `task.columns`; for another, set `task.columns` to confirm that they are not needed. Web addresses are not downloaded, so store the files or their paths."),
     AMBIGUOUS_COLUMN(
-            "A column without a role has text that may belong to the prompt, another right answer, reasoning that SFT would not learn, a flag or rating that SFT would ignore, the classes or replies of the texts that SFT would learn to write, or the marks of test rows that would be trained on. Name the columns to read in `task.columns`, or rename a column of marks to `split`."),
+            "A column without a role has text that may belong to the prompt, another right answer, reasoning that SFT would not learn, a flag or rating that SFT would ignore (also in an assistant's message), weights or counts of rows that would count equally, the classes or replies of the texts that SFT would learn to write, or the marks of test rows that would be trained on. Name the columns to read in `task.columns`, or rename a column of marks to `split`."),
     UNREAD_MESSAGE_KEYS(
             "A key of a message, a content part or a template variable changes neither the tokens nor the loss mask. Move text into `content` and calls into `tool_calls`, mask a turn with `weight: 0`, or use a chat template that reads the key."),
     UNKNOWN_ROLES(

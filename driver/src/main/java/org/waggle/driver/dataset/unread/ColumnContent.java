@@ -21,6 +21,7 @@ import org.waggle.executor.prompt.task.Labels;
  * @param verdicts values that pass or fail something, such as 0, yes or rejected
  * @param splits values that name a split, such as {@code test}
  * @param images values that are bytes, or the names of images
+ * @param weights numbers that seem to say how much their row counts
  * @param first the first value
  * @param other the first value that differs from it; empty if there is none
  */
@@ -35,6 +36,7 @@ record ColumnContent(
         long verdicts,
         long splits,
         long images,
+        long weights,
         String first,
         String other)
         implements Serializable {
@@ -55,8 +57,8 @@ record ColumnContent(
     private static final Pattern STAMP =
             Pattern.compile("\\d{4}-\\d\\d-\\d\\d([T ]\\S+)?|\\p{XDigit}{8}[\\p{XDigit}-]{8,}|[a-z][a-z0-9]*://\\S+");
 
-    /** Describes one value, given the texts of its row that are read. */
-    static ColumnContent of(JsonNode value, ReadTexts read) {
+    /** Describes the value at a path, given the texts of its row that are read. */
+    static ColumnContent of(String path, JsonNode value, ReadTexts read) {
         List<String> texts = ReadTexts.leaves(value);
         boolean isFlag =
                 ReadTexts.scalars(value).allMatch(item -> Schema.typed(item).isBoolean());
@@ -81,8 +83,15 @@ record ColumnContent(
                         || VERDICT.matcher(value.asText()).matches()),
                 count(SPLIT.matcher(value.asText()).matches()),
                 count(value.equals(Schema.ANY_BINARY) || texts.stream().anyMatch(DataFormat.IMAGES::fits)),
+                count(Schema.typed(value).isNumber() && isWeight(ColumnName.of(path), value.asDouble(), read)),
                 Quote.of(Schema.typed(value)),
                 "");
+    }
+
+    /** A weight or a count that the example mentions is that of its subject, such as a product. */
+    private static boolean isWeight(ColumnName name, double value, ReadTexts read) {
+        return name.isRowWeight()
+                || (name.isBareAmount() && !read.mentions(name.words().get(0), value));
     }
 
     private static long count(boolean isTrue) {
@@ -102,6 +111,7 @@ record ColumnContent(
                 verdicts + later.verdicts,
                 splits + later.splits,
                 images + later.images,
+                weights + later.weights,
                 first,
                 varies() ? other : differing);
     }

@@ -22,6 +22,8 @@ public record ColumnName(List<String> words) {
                     + " ts created updated added modified year month day");
 
     private static final Set<String> COUNTS = set("n num row total");
+    private static final Set<String> WEIGHTS = set("weight weights");
+    private static final Set<String> WEIGHED = set("sample row example instance loss");
     private static final Set<String> TIMES = set("time timestamp ts date datetime epoch at created updated modified");
 
     private static final Set<String> CLASSES = set("category class intent sentiment topic emotion tag label labels");
@@ -89,6 +91,16 @@ public record ColumnName(List<String> words) {
     /** Whether it counts something, as {@code num_words} does and {@code total_reward} does not. */
     private boolean isCount() {
         return words.size() > 1 && COUNTS.contains(words.get(0)) && !isRating() && !words.contains("weight");
+    }
+
+    /** Whether it can only say how much its row counts, as {@code sample_weight} does. */
+    boolean isRowWeight() {
+        return words.size() == 2 && WEIGHED.contains(words.get(0)) && WEIGHTS.contains(last());
+    }
+
+    /** Whether it is a weight or a count that does not say of what, unlike {@code word_count}. */
+    boolean isBareAmount() {
+        return words.size() == 1 && (WEIGHTS.contains(last()) || last().equals("count"));
     }
 
     /** Whether it is named like a point in time. */

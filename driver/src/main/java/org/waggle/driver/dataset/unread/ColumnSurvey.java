@@ -52,7 +52,7 @@ public final class ColumnSurvey implements Serializable {
         }
     }
 
-    /** Adds a row of inference, which has no reply. */
+    /** Adds a row of inference, which has no reply, or a single message. */
     public void add(JsonNode row) throws BadRow {
         surveyed(row, MissingNode.getInstance());
     }
@@ -68,7 +68,7 @@ public final class ColumnSurvey implements Serializable {
         }
         if (!unread.isEmpty()) {
             ReadTexts read = ReadTexts.of(row, roles);
-            unread.forEach((path, value) -> merge(path, ColumnContent.of(value, read)));
+            unread.forEach((path, value) -> merge(path, ColumnContent.of(path, value, read)));
         }
         return unread;
     }

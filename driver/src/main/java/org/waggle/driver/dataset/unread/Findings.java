@@ -15,6 +15,8 @@ import java.util.stream.Stream;
 import org.apache.spark.sql.Row;
 import org.waggle.common.warning.Warning;
 import org.waggle.common.warning.WarningKind;
+import org.waggle.driver.dataset.schema.BadRow;
+import org.waggle.driver.dataset.schema.ColumnPath;
 import org.waggle.driver.dataset.schema.Quote;
 import org.waggle.driver.dataset.unread.EffectProbe.Verdict;
 import org.waggle.executor.prompt.PromptInspection;
@@ -29,6 +31,7 @@ public final class Findings implements Serializable {
     private static final int MAX_FINDINGS = 256;
 
     private final Map<Finding, Count> counts = new LinkedHashMap<>();
+    private final ColumnSurvey replies = new ColumnSurvey(List.of("role", "content", "tool_calls"));
 
     /** The sample is the first value that {@link MessageValues#isEssential is essential}, if any is. */
     private record Count(long rows, Verdict verdict, boolean isEssential, String sample, Row first)
@@ -52,9 +55,23 @@ public final class Findings implements Serializable {
         }
     }
 
+    /** Surveys the keys of an imitated message like the columns of a row. */
+    void addReply(JsonNode message) throws BadRow {
+        replies.add(message);
+    }
+
+    /** Returns the content of the keys of imitated messages that change neither tokens nor loss mask, by path. */
+    Stream<Map.Entry<String, ColumnContent>> lostKeysOfReplies() {
+        return replies.contents().entrySet().stream().filter(path -> {
+            Count count = counts.get(new Finding(Finding.Kind.KEY, ColumnPath.root(path.getKey())));
+            return count != null && count.verdict() == Verdict.LOST;
+        });
+    }
+
     /** Adds the findings of later rows. */
     public void addAll(Findings later) {
         later.counts.forEach((finding, count) -> counts.merge(finding, count, Count::plus));
+        replies.addAll(later.replies);
     }
 
     /**

@@ -2,6 +2,8 @@ package org.waggle.driver.dataset.unread;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -10,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.waggle.common.storage.Json;
+import org.waggle.driver.dataset.format.RowMessages;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.ColumnPath;
 import org.waggle.driver.dataset.schema.ColumnTemplate;
@@ -53,6 +56,22 @@ record MessageParts(RowTask settings) {
         Map<String, JsonNode> found = values(row);
         found.values().removeIf(value -> !value.isArray() || !isMessage(value.path(0)));
         return found;
+    }
+
+    /** Returns the messages that SFT imitates: the assistant's turns in the completion, or else in the conversation. */
+    List<JsonNode> replies(JsonNode row) throws BadRow {
+        String column = settings.columns()
+                .getOrDefault(RowTask.COMPLETION, settings.columns().getOrDefault(RowTask.MESSAGES, ""));
+        JsonNode value = values(row).getOrDefault(column, MissingNode.getInstance());
+        JsonNode turns = value.isObject() ? JsonNodeFactory.instance.arrayNode().add(value) : value;
+        if (!isMessage(turns.path(0))) {
+            return List.of();
+        }
+        // Reading gives the assistant its standard name, and turns every mask into a weight.
+        return Json.elements(RowMessages.conversation(turns, column))
+                .filter(turn -> ASSISTANTS.contains(turn.path(ROLE).asText())
+                        && turn.path("weight").asDouble(1) != 0)
+                .toList();
     }
 
     List<Slot> of(JsonNode row) throws BadRow {

@@ -4,7 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.waggle.common.storage.CellJson;
 import org.waggle.common.storage.Json;
@@ -24,6 +26,8 @@ record ReadTexts(List<String> texts) {
     private static final int COMPARED = 256;
 
     private static final Set<String> NOTHING = Set.of("", "None", "null", "NULL", "nan", "NaN", "N/A");
+
+    private static final Pattern NUMBER = Pattern.compile("\\d+(\\.\\d+)?");
 
     static ReadTexts of(JsonNode row, Collection<String> columns) throws BadRow {
         List<String> texts = new ArrayList<>();
@@ -62,6 +66,15 @@ record ReadTexts(List<String> texts) {
     /** Whether a short text stands by itself in one of these, as a value does that a script has formatted into it. */
     boolean hasWord(String word) {
         return word.length() < QUOTED_CHARACTERS && texts.stream().anyMatch(read -> hasWord(read, word));
+    }
+
+    /** Whether one of these texts names an amount, or has its value in any spelling, as 2.50kg has 2.5. */
+    boolean mentions(String name, double amount) {
+        return texts.stream()
+                .anyMatch(read -> hasWord(read.toLowerCase(Locale.ROOT), name)
+                        || NUMBER.matcher(read)
+                                .results()
+                                .anyMatch(number -> Double.parseDouble(number.group()) == amount));
     }
 
     private static boolean hasWord(String text, String word) {

@@ -58,6 +58,11 @@ public record RowSurvey(RowTask settings, PromptInspection prompts, TextConversi
             addRoles(parts.conversations(row), certain);
         }
         certain.forEach((finding, value) -> findings.add(finding, value, false, place, () -> Verdict.LOST));
+        if (settings.hasDetectedColumns() && !optional.isEmpty()) {
+            for (JsonNode reply : parts.replies(row)) {
+                findings.addReply(reply);
+            }
+        }
     }
 
     private void addRoles(Map<String, JsonNode> conversations, Map<Finding, JsonNode> found) throws BadRow {

@@ -22,11 +22,16 @@ import org.waggle.executor.prompt.task.RowTask;
  * lack, lists, and values that tell rows apart, such as a split, a weight or a tolerance.
  *
  * @param imitates whether a phase trains on the rows' own completions
+ * @param isSupervised whether a phase trains on the rows' completions, pairs or labels
  * @param readsImages whether the model could see images
  * @param isReadElsewhere tests a column's name for whether a reward, an environment or a series reads it
  */
 public record UnreadColumns(
-        RowTask settings, boolean imitates, boolean readsImages, Predicate<String> isReadElsewhere) {
+        RowTask settings,
+        boolean imitates,
+        boolean isSupervised,
+        boolean readsImages,
+        Predicate<String> isReadElsewhere) {
     private static final Pattern MEDIA = Pattern.compile("(?i)images?|(video|audio)s?([_ ]?(path|file)s?)?");
     private static final Pattern SPLIT_FLAG = Pattern.compile(
             "(?i)(is|in)[_ ]?(train(ing)?|test|val(idation)?|eval|dev)([_ ]?set)?|(is[_ ]?)?h[eo]ld[_ ]?out");
@@ -34,23 +39,28 @@ public record UnreadColumns(
     /**
      * Returns the list of those columns, and a refusal if one of them may be what the run is about.
      *
+     * @param findings what the rows' messages hold that is not read
      * @param sharePrompts whether nearly all rows have one of a few prompts
      */
-    public List<Warning> of(ColumnSurvey survey, boolean sharePrompts) {
-        List<Map.Entry<String, ColumnContent>> unread = survey.contents().entrySet().stream()
-                .filter(column -> matters(ColumnName.of(ColumnPath.leaf(column.getKey())), column.getValue()))
-                .filter(column -> !isRead(column.getKey()))
-                .toList();
+    public List<Warning> of(ColumnSurvey survey, Findings findings, boolean sharePrompts) {
+        List<Map.Entry<String, ColumnContent>> unread =
+                survey.contents().entrySet().stream().filter(this::isMissed).toList();
         Optional<Warning> refusal = unread.stream()
                 .filter(column -> column.getValue().varies())
                 .flatMap(column -> ambiguity(column.getKey(), column.getValue(), sharePrompts).stream())
                 .findFirst()
                 .or(() -> promptPart(survey))
                 .or(() -> otherTruth(survey))
+                .or(() -> ratedReplies(findings))
+                .or(() -> weights(survey))
                 .filter(any -> !settings.hasTrainersColumns());
         return Stream.of(refusal, media(survey), listed(unread))
                 .flatMap(Optional::stream)
                 .toList();
+    }
+
+    private boolean isMissed(Map.Entry<String, ColumnContent> path) {
+        return matters(ColumnName.of(ColumnPath.leaf(path.getKey())), path.getValue()) && !isRead(path.getKey());
     }
 
     private boolean isRead(String path) {
@@ -87,9 +97,7 @@ public record UnreadColumns(
                                                     : "select the training rows; to train on all, remove the column or set task.columns")));
         }
         if (mayMarkBadReplies(column, content)) {
-            return Optional.of(WarningKind.AMBIGUOUS_COLUMN.of(
-                    "SFT would imitate every row, although column %s may mark some as bad, with values such as %s (select the good rows with SQL; to train on all, set task.columns, now %s)"
-                            .formatted(Quote.of(column), content.sample(), roles())));
+            return Optional.of(badReplies("column " + Quote.of(column), content, "select the good rows with SQL"));
         }
         ColumnName name = ColumnName.of(column);
         // Other nested fields are judged as possible parts of the prompt.
@@ -115,6 +123,37 @@ public record UnreadColumns(
         return imitatesEveryCompletion()
                 && !RowTask.isPlainText(settings.columns())
                 && (isRating || content.verdicts() == content.rows());
+    }
+
+    private Optional<Warning> ratedReplies(Findings findings) {
+        return findings.lostKeysOfReplies()
+                .filter(key -> key.getValue().varies() && isMissed(key))
+                .filter(key -> mayMarkBadReplies(key.getKey(), key.getValue()))
+                .findFirst()
+                .map(key -> badReplies(
+                        "key %s of the assistant's messages".formatted(Quote.of(key.getKey())),
+                        key.getValue(),
+                        "select the good rows with SQL, or give the bad turns weight: 0"));
+    }
+
+    private Warning badReplies(String marks, ColumnContent content, String remedy) {
+        return WarningKind.AMBIGUOUS_COLUMN.of(
+                "SFT would imitate every row, although %s may mark some as bad, with values such as %s (%s; to train on all, set task.columns, now %s)"
+                        .formatted(marks, content.sample(), remedy, roles()));
+    }
+
+    /** An aggregated table has one row for many, so training on each once would change the shares of its labels. */
+    private Optional<Warning> weights(ColumnSurvey survey) {
+        return survey.contents().entrySet().stream()
+                .filter(column -> isSupervised && column.getValue().varies() && !isRead(column.getKey()))
+                .filter(column -> column.getValue().isUsual(column.getValue().weights()))
+                .findFirst()
+                .map(column -> WarningKind.AMBIGUOUS_COLUMN.of(
+                        "all rows would count equally, although column %s seems to say how much each counts, with values such as %s (repeat the rows with SQL, and drop the column; to count them equally, set task.columns, now %s)"
+                                .formatted(
+                                        Quote.of(column.getKey()),
+                                        column.getValue().sample(),
+                                        roles())));
     }
 
     private Optional<Warning> promptPart(ColumnSurvey survey) {

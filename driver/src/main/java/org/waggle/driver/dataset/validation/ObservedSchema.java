@@ -102,7 +102,7 @@ public record ObservedSchema(
         Consumers consumers = required.consumers();
         PartitionSurvey survey = survey(settings);
         survey.classes().refuse(settings);
-        List<Warning> warnings = unread(survey, settings, consumers, readsImages, locations);
+        List<Warning> warnings = unread(survey, settings, required, readsImages, locations);
         survey.prompts().warning().ifPresent(warnings::add);
         warnings.addAll(survey.rewards().warnings(consumers.train().rewards()));
         warnings.addAll(survey.labels().warnings(consumers.phases()));
@@ -132,9 +132,10 @@ public record ObservedSchema(
     private static List<Warning> unread(
             PartitionSurvey survey,
             RowTask settings,
-            Consumers consumers,
+            RequiredColumns required,
             boolean readsImages,
             Function<Row, String> locations) {
+        Consumers consumers = required.consumers();
         CodeReaders code = new CodeReaders(consumers);
         List<Warning> warnings = new ArrayList<>();
         // Spark's binaryFile source names the file that the images' column holds.
@@ -143,11 +144,12 @@ public record ObservedSchema(
         warnings.addAll(new UnreadColumns(
                         settings,
                         consumers.imitate(),
+                        required.reply() || required.pair(),
                         readsImages,
                         code.or(consumers.newDataColumn()::equalsIgnoreCase)
                                 .or(settings.heldOut()::readsColumn)
                                 .or(isFileName))
-                .of(survey.columns(), survey.prompts().areShared()));
+                .of(survey.columns(), survey.findings(), survey.prompts().areShared()));
         warnings.addAll(survey.findings().warnings(locations, code));
         return warnings;
     }
