@@ -1,11 +1,12 @@
 package org.waggle.executor.score;
 
 import java.io.Serializable;
-import java.util.Collection;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.OptionalDouble;
+import java.util.stream.IntStream;
 import org.waggle.common.data.Completion;
-import org.waggle.common.data.Group;
+import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.data.StopReason;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Components;
@@ -24,25 +25,37 @@ public record CutAnswers(int cut, int all) implements Serializable {
     /** The count of no completions. */
     public static final CutAnswers NONE = new CutAnswers(0, 0);
 
-    /** Returns whether one of the rewards compares a completion's final answer with the ground truth. */
-    public static boolean areCompared(Collection<Reward> rewards) {
-        return rewards.stream()
-                .flatMap(reward -> Components.all(reward, Verifier.class).stream())
-                .anyMatch(verifier -> verifier.neededColumns(Set.of()).contains("answer"));
+    /** Returns the channels that check an answer or its format. */
+    public static List<String> verifiers(Map<String, Reward> rewards) {
+        return rewards.entrySet().stream()
+                .filter(channel ->
+                        !Components.all(channel.getValue(), Verifier.class).isEmpty())
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     /**
      * Counts the completions of a group.
      *
-     * @param areCompared what {@link #areCompared} returns. If false, whatever follows the reasoning is an answer.
+     * @param verifiers what {@link #verifiers} returns. Without any, whatever follows the reasoning is an answer.
      */
-    public static CutAnswers of(Group group, boolean areCompared) {
-        List<Completion> completions = group.completions();
-        long cut = completions.stream()
-                .filter(each -> each.stop() == StopReason.LENGTH)
-                .filter(each -> each.endsInReasoning() || (areCompared && statesNoAnswer(each)))
+    public static CutAnswers of(ScoredGroup scored, List<String> verifiers) {
+        List<Completion> completions = scored.group().completions();
+        long cut = IntStream.range(0, completions.size())
+                .filter(place -> completions.get(place).stop() == StopReason.LENGTH)
+                .filter(place -> completions.get(place).endsInReasoning()
+                        || (isUnpaid(scored, place, verifiers) && statesNoAnswer(completions.get(place))))
                 .count();
         return new CutAnswers((int) cut, completions.size());
+    }
+
+    private static boolean isUnpaid(ScoredGroup scored, int place, List<String> verifiers) {
+        return scored.channels().entrySet().stream()
+                .filter(channel -> verifiers.contains(channel.getKey()))
+                .mapToDouble(channel -> channel.getValue().values()[place])
+                .filter(score -> !Double.isNaN(score))
+                .max()
+                .equals(OptionalDouble.of(0));
     }
 
     /** An episode also counts as cut off when it runs out of turns, which more tokens would not change. */

@@ -3,11 +3,14 @@ package org.waggle.executor.score;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
+import org.waggle.common.data.ScoredGroup;
+import org.waggle.common.data.Scores;
 import org.waggle.common.data.StopReason;
 import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.executor.Examples;
@@ -17,24 +20,26 @@ import org.waggle.executor.score.reward.math.MathAnswer;
 class CutAnswersTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        First we add 1 and | LENGTH | true | 1
-        First we add 1 and | LENGTH | false | 0
-        First we add 1 and | END_OF_SEQUENCE | true | 0
-        So \\boxed{3}. Next question: what | LENGTH | true | 0
-        <think>First we add 1 and | LENGTH | false | 1
+        First we add 1 and | LENGTH | check | 0 | 1
+        First we add 1 and | LENGTH | judge | 0 | 0
+        First we add 1 and | END_OF_SEQUENCE | check | 0 | 0
+        print(2) This program adds | LENGTH | check | 1 | 0
+        So \\boxed{3}. Next question: what | LENGTH | check | 0 | 0
+        <think>First we add 1 and | LENGTH | judge | 0 | 1
         """)
-    void aCompletionCountsIfTheLimitKeptItFromAnswering(String text, StopReason stop, boolean isCompared, int cut) {
+    void aCompletionCountsIfTheLimitKeptItFromAnswering(
+            String text, StopReason stop, String channel, int score, int cut) {
         Group group = Examples.group(Examples.PROBLEM, text);
         Completion whole = group.completions().get(0);
         Completion ended = new Completion(0, whole.tokens(), text, whole.trace(), stop, whole.origin(), whole.extra());
+        ScoredGroup scored = ScoredGroup.uncomposed(group.with(List.of(ended)), Map.of(channel, Scores.of(score)));
 
-        assertThat(CutAnswers.of(group.with(List.of(ended)), isCompared)).isEqualTo(new CutAnswers(cut, 1));
+        assertThat(CutAnswers.of(scored, List.of("check"))).isEqualTo(new CutAnswers(cut, 1));
     }
 
     @Test
-    void onlyAVerifierOfTheGroundTruthComparesAnswers() {
-        assertThat(CutAnswers.areCompared(List.of(new Finished(), new MathAnswer(UnfinishedReasoning.ZERO))))
-                .isTrue();
-        assertThat(CutAnswers.areCompared(List.of(new Finished()))).isFalse();
+    void aRewardOfTheLengthIsNoVerifier() {
+        assertThat(CutAnswers.verifiers(Map.of("end", new Finished(), "sum", new MathAnswer(UnfinishedReasoning.ZERO))))
+                .containsExactly("sum");
     }
 }

@@ -50,7 +50,8 @@ public record ColumnName(List<String> words) {
     private static final Set<String> KINDS_OF_REPLY = set("ground long short best final full raw original normalized"
             + " alternative other wrong incorrect model generated predicted possible accepted");
     /** Metadata that may also say what is asked for. */
-    private static final Set<String> REQUESTS = set("language lang style level task type kind category topic length");
+    private static final Set<String> REQUESTS =
+            set("language lang style level task type kind category topic length year month");
 
     private static final Set<String> WRITERS = set("annotator worker agent user writer generator teacher split run");
 

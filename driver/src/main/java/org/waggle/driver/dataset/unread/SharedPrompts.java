@@ -5,12 +5,15 @@ import java.io.Serializable;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.waggle.common.data.Problem;
+import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.executor.prompt.task.RowTask;
 
 /**
@@ -31,11 +34,14 @@ final class SharedPrompts implements Serializable {
 
     private static final int ROWS_PER_CONFLICT = 10;
     private static final int MIN_CONFLICTS = 3;
+    private static final int FACT_CHARACTERS = 32;
 
     /** The upper half of a key is the hash of the prompt, and the lower that of the rest. */
     private final NavigableMap<Long, Copies> sample = new TreeMap<>();
 
-    /** The hashes of the prompt, the reply and the unread texts of some equal rows. */
+    private final Set<String> numeric = new HashSet<>();
+
+    /** The hashes of the prompt, the reply and the unread texts and numbers of some equal rows. */
     private record Copies(int prompt, int reply, Map<String, Integer> texts, long rows) implements Serializable {
         Copies and(Copies more) {
             return new Copies(prompt, reply, texts, rows + more.rows);
@@ -52,10 +58,15 @@ final class SharedPrompts implements Serializable {
         int prompt = SCATTER * List.of(problem.prompt(), problem.chat()).hashCode();
         int reply = List.of(problem.answer(), problem.extra().getOrDefault(RowTask.COMPLETION, ""))
                 .hashCode();
+        // A number beside a longer reply is more likely a measure of that reply.
+        boolean isFact = !problem.answer().isBlank() && problem.answer().length() <= FACT_CHARACTERS;
         Map<String, Integer> texts = new HashMap<>();
         unread.forEach((path, value) -> {
             if (value.asText().codePoints().anyMatch(Character::isLetter) && !value.isNumber()) {
                 texts.put(path, value.hashCode());
+            } else if (isFact && Schema.typed(value).isNumber()) {
+                texts.put(path, value.hashCode());
+                numeric.add(path);
             }
         });
         long rest = Integer.toUnsignedLong(SCATTER * (SCATTER * reply + texts.hashCode()));
@@ -71,6 +82,7 @@ final class SharedPrompts implements Serializable {
 
     void addAll(SharedPrompts later) {
         later.sample.forEach(this::keep);
+        numeric.addAll(later.numeric);
     }
 
     boolean areExplainedBy(String path) {
@@ -91,6 +103,17 @@ final class SharedPrompts implements Serializable {
         }
         return conflicts >= MIN_CONFLICTS
                 && conflicts * ROWS_PER_CONFLICT >= compared
-                && differing >= NEARLY_ALL * conflicts;
+                && differing >= NEARLY_ALL * conflicts
+                && (!numeric.contains(path) || recurs(path));
+    }
+
+    /** A number that hardly repeats, such as a duration, differs between any two rows. */
+    private boolean recurs(String path) {
+        return 2
+                        * sample.values().stream()
+                                .map(each -> each.texts().get(path))
+                                .distinct()
+                                .count()
+                <= sample.size();
     }
 }

@@ -2,13 +2,19 @@ package org.waggle.driver.dataset.unread;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.common.data.Chat;
 import org.waggle.common.data.Problem;
+import org.waggle.driver.dataset.schema.BadRow;
 
 class SharedPromptsTest {
     /** Surveys a table whose first half is French, and whose second half is German. */
@@ -38,5 +44,19 @@ class SharedPromptsTest {
         assertThat(twice.areExplainedBy("region")).isFalse();
         assertThat(surveyed(rows, partitions, row -> "Text " + row).areExplainedBy("language"))
                 .isFalse();
+    }
+
+    @Test
+    void aNumberThatRecursMayDecideTheAnswer() throws BadRow {
+        ColumnSurvey survey = new ColumnSurvey(List.of("question", "answer"));
+        for (int row = 0; row < 30; row++) {
+            Problem problem = new Problem("" + row, "What did firm %d earn?".formatted(row / 3), "1." + row, Map.of());
+            ObjectNode columns = JsonNodeFactory.instance.objectNode();
+            columns.put("question", problem.prompt()).put("answer", problem.answer());
+            columns.put("year", 2020 + row % 3).put("latency", 100 + row).put("annotator", row % 3);
+            survey.add(columns, MissingNode.getInstance(), problem);
+        }
+
+        assertThat(survey.possiblePromptParts()).containsExactly("year");
     }
 }

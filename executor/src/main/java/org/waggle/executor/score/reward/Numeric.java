@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Default;
@@ -18,6 +19,7 @@ import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.executor.score.reward.answer.AcceptedAnswers;
 import org.waggle.executor.score.reward.answer.Exclusions;
 import org.waggle.executor.score.reward.answer.FinalAnswer;
+import org.waggle.executor.score.reward.answer.StatedAnswer;
 
 /**
  * Compares the completion with the ground truth as numbers. Scores 1 within the tolerance, else 0 or, with partial
@@ -28,9 +30,9 @@ import org.waggle.executor.score.reward.answer.FinalAnswer;
  * in [0, 1], for the prediction a and the ground truth b. Paper: "Reasoning or Memorization?" (arXiv:2507.10532),
  * continuous reward.
  *
- * <p>The score is 0 if no decimal number in the range of a double can be extracted, or if the last number is a
- * fraction, is denied, is only a bound or is one of two alternatives. Commas or spaces may separate thousands. A minus
- * after a letter, digit or closing parenthesis is not a sign, as in {@code 10-12 days}.
+ * <p>The score is 0 if no decimal number in the range of a double can be extracted, or if that number is a fraction, is
+ * denied, is only a bound or is one of two alternatives. Commas or spaces may separate thousands. A minus after a
+ * letter, digit or closing parenthesis is not a sign, as in {@code 10-12 days}.
  */
 @Doc("Compares the completion with the ground truth as decimal numbers. A completion without a number scores" + " 0.")
 public record Numeric(
@@ -42,7 +44,8 @@ public record Numeric(
         boolean partialCredit,
 
         @Default("last")
-        @Doc("Answer extraction: whole requires the completion to be a single number; last uses its last number.")
+        @Doc(
+                "Answer extraction: whole requires the completion to be a single number; last uses the last number of the answer that it states, or else of its whole text.")
         Reading reading,
 
         @Default("zero") @Doc(UnfinishedReasoning.DOC) UnfinishedReasoning unfinishedReasoning)
@@ -67,7 +70,14 @@ public record Numeric(
     private static final Pattern BEFORE_CURRENCY = Pattern.compile("(?<![\\p{L}\\p{N})%])-([$€£¥₹])(?=[0-9.])");
 
     /** What precedes a number that is offered beside another. In {@code 1/2 or 0.5}, it is only restated. */
-    private static final Pattern ALTERNATIVE = Pattern.compile("(?i)(?<![/0-9.])[0-9][0-9.]*,? or [$€£¥₹]?\\z");
+    private static final Pattern ALTERNATIVE =
+            Pattern.compile("(?i)(?<![/0-9.])[0-9][0-9.]*[}$]*,? or [$€£¥₹]?(?:\\\\boxed\\{)?\\z");
+
+    /** What follows a box that is offered beside another number. */
+    private static final Pattern HEDGE = Pattern.compile("(?i)\\$?,? or [$€£¥₹]?-?[0-9]");
+
+    /** What begins the reason for a stated answer, as in {@code The answer is 12, since 3 x 4}. */
+    private static final Pattern REMARK = Pattern.compile("(?i)[,;] (?!or\\b)\\pL| \\(| (?:since|because|which)\\b");
 
     /** The number of characters in which {@link #ALTERNATIVE} is sought. */
     private static final int BEFORE = 40;
@@ -118,9 +128,12 @@ public record Numeric(
     private static String last(String text) {
         String pointed = DECIMAL_COMMA.matcher(text).replaceAll("$1.");
         String signed = BEFORE_CURRENCY.matcher(pointed).replaceAll("$1-");
-        return NUMBER.matcher(signed)
-                .results()
-                .reduce((earlier, later) -> later)
+        return StatedAnswer.last(signed)
+                .filter(statement -> !HEDGE.matcher(signed)
+                        .region(statement.end(), signed.length())
+                        .lookingAt())
+                .flatMap(statement -> lastNumber(signed, statement.start(), beforeRemark(signed, statement)))
+                .or(() -> lastNumber(signed, 0, signed.length()))
                 .filter(number -> !isDivisor(signed, number.start()))
                 .filter(number -> !isExcluded(signed, number))
                 .filter(number -> !ALTERNATIVE
@@ -130,19 +143,28 @@ public record Numeric(
                 .orElse("");
     }
 
+    private static int beforeRemark(String text, StatedAnswer.Span statement) {
+        Matcher remark = REMARK.matcher(text).region(statement.start(), statement.end());
+        return remark.find() ? remark.start() : statement.end();
+    }
+
+    private static Optional<MatchResult> lastNumber(String text, int start, int end) {
+        return NUMBER.matcher(text).region(start, end).results().reduce((earlier, later) -> later);
+    }
+
     private static boolean isExcluded(String text, MatchResult number) {
         return text.startsWith(BOX, number.start() - BOX.length())
                 ? Exclusions.excludesBox(text, number.start(), number.end())
                 : Exclusions.excludes(text, number.start(), number.end());
     }
 
-    /** Returns whether the number is a denominator, like the 4 in {@code 3/4}. */
+    /** Returns whether the number is a denominator, like the 4 in {@code 3/4} or in LaTeX's fraction. */
     private static boolean isDivisor(String text, int start) {
         int at = start;
         while (at > 0 && " $€£¥₹".indexOf(text.charAt(at - 1)) >= 0) {
             at--;
         }
-        return at > 0 && text.charAt(at - 1) == '/';
+        return text.startsWith("/", at - 1) || text.startsWith("}{", at - 2);
     }
 
     private static Optional<BigDecimal> parse(String number) {

@@ -59,6 +59,26 @@ class NumericTest {
         assertThat(score(last, "5", "five")).isZero();
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '~', textBlock = """
+            1 ~ The answer is 12. That is 3 boxes of 4.
+            1 ~ The answer is 12, since it is 3 x 4
+            1 ~ The answer is 3 x 4 = 12 (not 13).
+            1 ~ \\boxed{12}, since 3 x 4
+            1 ~ The answer is simple. She has 12.
+            0 ~ The answer is 15. She began with 12.
+            0 ~ The answer is 12, or 13.
+            0 ~ The answer is 12 or 13.
+            0 ~ The answer is not 12. It is 13.
+            0 ~ \\boxed{12} or 13
+            0 ~ \\boxed{11} or \\boxed{12}
+            0 ~ \\boxed{\\frac{5}{12}}
+            """)
+    void aStatedAnswerCountsRatherThanALaterNumber(int expected, String text) {
+        Numeric last = new Numeric(0, false, Numeric.Reading.LAST, UnfinishedReasoning.ZERO);
+        assertThat(score(last, "12", text)).isEqualTo(expected);
+    }
+
     @Test
     void thousandsMayBeApart() {
         Numeric last = new Numeric(0, false, Numeric.Reading.LAST, UnfinishedReasoning.ZERO);

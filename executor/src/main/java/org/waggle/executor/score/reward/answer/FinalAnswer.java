@@ -35,7 +35,11 @@ public final class FinalAnswer {
         boolean isCut = reply.stop() == StopReason.LENGTH || StatedAnswer.breaksOff(text);
         boolean isStatement =
                 AnswerTag.last(reply.text()).isPresent() || text.chars().noneMatch(Character::isWhitespace);
-        return isCut && !isStatement ? StatedAnswer.upToLast(text).orElse("") : text;
+        return isCut && !isStatement
+                ? StatedAnswer.last(text)
+                        .map(statement -> text.substring(0, statement.end()))
+                        .orElse("")
+                : text;
     }
 
     /**

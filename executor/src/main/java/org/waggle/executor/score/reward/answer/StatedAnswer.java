@@ -42,26 +42,29 @@ public final class StatedAnswer {
                 .find();
     }
 
-    /** Returns a text up to the end of its last statement, without what follows; empty if it states no answer. */
-    static Optional<String> upToLast(String text) {
-        return upToLast(BOX, text).or(() -> upToLast(MARKED, text)).or(() -> upToAnnounced(text));
+    /** The part of a text that states its answer, by the indices of its characters. */
+    public record Span(int start, int end) {}
+
+    /** Returns a text's last statement; empty if it states no answer. */
+    public static Optional<Span> last(String text) {
+        return last(BOX, text).or(() -> last(MARKED, text)).or(() -> announced(text));
     }
 
-    private static Optional<String> upToLast(Pattern statement, String text) {
-        int end = 0;
+    private static Optional<Span> last(Pattern statement, String text) {
+        Optional<Span> last = Optional.empty();
         for (Matcher found = statement.matcher(text); found.find(); ) {
-            end = found.end();
+            last = Optional.of(new Span(found.start(), found.end()));
         }
-        return Optional.of(text.substring(0, end)).filter(start -> !start.isEmpty());
+        return last;
     }
 
-    private static Optional<String> upToAnnounced(String text) {
+    private static Optional<Span> announced(String text) {
         int from = endOfAnnouncement(text);
         Matcher sentence = SENTENCE.matcher(from < 0 ? "" : text.substring(from));
         String stated = sentence.find() ? requireNonNull(sentence.group(1)) : "";
         return stated.isEmpty() || breaksOff(stated) || WORKED.matcher(stated).find()
                 ? Optional.empty()
-                : Optional.of(text.substring(0, from + sentence.end(1)));
+                : Optional.of(new Span(from, from + sentence.end(1)));
     }
 
     /** Returns the end index of the last phrase such as "the answer is", or -1 if there is none. */
