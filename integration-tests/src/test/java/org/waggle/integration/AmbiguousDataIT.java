@@ -173,6 +173,9 @@ class AmbiguousDataIT {
         'rating':#                                             | grpo |
         'response':'Say #.','corrected_response':'It is 9#.'   | sft  | although column corrected_response differs
         'response':'No idea.'                                  | sft  | replies that lack the right answer
+        'response':'There are 1#1.'                            | sft  | replies that lack the right answer
+        'feedback_text':'The soup came cold on day 9#.'        | grpo | would not see column feedback_text
+        'test_log':'The build failed at step 9#.'              | grpo | would not see column test_log
         'response':'There are #.'                              | sft  |
         'expected_answer':'#','correct':true                   | grpo |
         'rationale':'Count them, and get 9#.'                  | grpo |
@@ -192,6 +195,17 @@ class AmbiguousDataIT {
         } else {
             assertThat(data.refusals()).singleElement().asString().contains(refusal);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"is_correct, '', 1", "is_hard, '', 0", "is_correct, prediction, 0"})
+    void aVerdictOnTheGroundTruthStopsRl(String flag, String reply, int refusals) throws IOException {
+        String row = "{'question':'Add %1$d.','answer':'%1$d','" + flag + "':%2$b"
+                + (reply.isEmpty() ? "}" : ",'" + reply + "':'7'}");
+
+        data.shown(data.file("a.jsonl", row.formatted(1, true), row.formatted(2, false)), GRPO, "rewards.r=math");
+
+        assertThat(data.refusals()).hasSize(refusals).allMatch(line -> line.contains("may mark some as wrong"));
     }
 
     @ParameterizedTest

@@ -59,15 +59,19 @@ class StructuredValuesIT {
                 .contains(json);
     }
 
-    @Test
-    void differentNumbersMayBeAlternativesOrThePartsOfOneAnswer() throws IOException {
-        String task = data.file("a.jsonl", "{'question':'Find the roots.','answer':['2','3']}");
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        math | ['2','3']
+        math | ['x=1/2','x=3']
+        exact-match | ['A','C']
+        """)
+    void differentValuesMayBeAlternativesOrThePartsOfOneAnswer(String reward, String answer) throws IOException {
+        String task = data.file("a.jsonl", "{'question':'Find all.','answer':%s}".formatted(answer));
 
-        assertThatThrownBy(() -> data.shown(task, GRPO, "rewards.r=math"))
-                .hasMessageContainingAll("lists different numbers", "task.columns.answer=answer");
+        assertThatThrownBy(() -> data.shown(task, GRPO, "rewards.r=" + reward))
+                .hasMessageContainingAll("lists different values", "task.columns.answer=answer");
         assertThat(data.shown(task, GRPO, "rewards.r=math", "task.columns={prompt: question, answer: answer}"))
                 .contains("1 to train on");
-        assertThat(data.shown(task, GRPO, "rewards.r=exact-match")).contains("1 to train on");
     }
 
     @Test
@@ -82,7 +86,7 @@ class StructuredValuesIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"{'target':['3']}", "['3','three']", "['3','3.0']", "[1,3]", "'{1, 3}'", "'{}'"})
+    @ValueSource(strings = {"{'target':['3']}", "['3','three']", "['0.5','1/2']", "[1,3]", "'{1, 3}'", "'{}'"})
     void listsAndSetsAreGroundTruths(String answer) throws IOException {
         String task = data.file("a.jsonl", "{'question':'Which?','answer':%s}".formatted(answer));
 

@@ -16,7 +16,7 @@ public enum WarningKind {
     UNREAD_IMAGES(
             "The data have a column of images, video or audio that has no role, so the model answers without seeing them. For a model that reads images, add `prompt_images: COLUMN` to `task.columns`; for another, set `task.columns` to confirm that they are not needed. Web addresses are not downloaded, so store the files or their paths."),
     AMBIGUOUS_COLUMN(
-            "A column without a role has text that may belong to the prompt, another right answer, reasoning that SFT would not learn, a flag or rating that SFT would ignore (also in an assistant's message), weights or counts of rows that would count equally, the classes or replies of the texts that SFT would learn to write, or the marks of test rows that would be trained on. Name the columns to read in `task.columns`, or rename a column of marks to `split`."),
+            "A column without a role has text that may belong to the prompt, another right answer, a mark of wrong answers, reasoning that SFT would not learn, a flag or rating that SFT would ignore (also in an assistant's message), weights or counts of rows that would count equally, the classes or replies of the texts that SFT would learn to write, or the marks of test rows that would be trained on. Name the columns to read in `task.columns`, or rename a column of marks to `split`."),
     UNREAD_MESSAGE_KEYS(
             "A key of a message, a content part or a template variable changes neither the tokens nor the loss mask. Move text into `content` and calls into `tool_calls`, mask a turn with `weight: 0`, or use a chat template that reads the key."),
     UNKNOWN_ROLES(
@@ -56,7 +56,7 @@ public enum WarningKind {
     NULL_TOOL_ARGUMENTS(
             "Tool calls are trained with null arguments, which Arrow may have filled in from other rows. Outside `waggle.trl`, they are dropped if the row has no tools, if the tool has no such parameter, or if Arrow has filled its schema too. Remove the others, or give the column the feature `Json()`."),
     STRUCT_TOOL_ARGUMENTS(
-            "A table stores the arguments of all tool calls as one struct, which fixes their order and number types. Store the arguments as JSON text."),
+            "A table stores the arguments of all tool calls as one struct, which fixes their order. Their types follow the row's tools, or without those the struct. Store the arguments as JSON text."),
     INVALID_ROWS_TRAINED(
             "With `task.preprocessing: trl`, rows are trained on that are otherwise invalid, for example because the chat template omits their tool calls. Fix the rows or the template."),
     MISSING_STOP_TOKEN(

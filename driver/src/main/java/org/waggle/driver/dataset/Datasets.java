@@ -111,7 +111,7 @@ public final class Datasets {
                                             .map(spec -> SnapshotManifest.LENGTH_LIMITS
                                                     + DataRules.of(settings, snapshot.required(), spec)
                                                             .lengthLimits()),
-                                    new DropWarnings(settings, manifest.counts())
+                                    new DropWarnings(settings, manifest.counts(), Optional.empty())
                                             .all().stream().map(Warning::message))
                             .map("; "::concat)
                             .collect(Collectors.joining()));

@@ -6,10 +6,11 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.storage.Json;
+import org.waggle.executor.text.toolcall.ArgumentTypes;
 
 /**
  * Undoes what Arrow does to the tools of a table: it gives each schema and each call the arguments of all others, as
- * nulls, which {@code Dataset.to_json} then writes out.
+ * nulls, which {@code Dataset.to_json} then writes out. Like Spark, it also gives each argument one type in all calls.
  */
 final class MergedArguments {
     /** The keywords of a schema whose value may be null. */
@@ -17,7 +18,10 @@ final class MergedArguments {
 
     private MergedArguments() {}
 
-    /** Removes, in place, the nulls in the parameters' schemas, and the null arguments that belong to other calls. */
+    /**
+     * Removes, in place, the nulls in the parameters' schemas, and the null arguments that belong to other calls. The
+     * other arguments get the types of their parameters.
+     */
     static void separate(ObjectNode chat) {
         if (chat.path(Chats.TOOLS).isEmpty()) {
             // No schema can allow a null, and the same rows as Parquet would have none.
@@ -43,6 +47,8 @@ final class MergedArguments {
                                 .properties()
                                 .removeIf(
                                         argument -> argument.getValue().isNull() && isForeign.test(argument.getKey()));
+                        new ArgumentTypes(chat.path(Chats.TOOLS))
+                                .restore(function.path(OpenAiToolCalls.NAME).asText(), arguments);
                     }
                 }
             }

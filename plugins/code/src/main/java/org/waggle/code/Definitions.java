@@ -1,5 +1,6 @@
 package org.waggle.code;
 
+import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -17,7 +18,7 @@ record Definitions(Set<String> tested, String starter) {
 
     String in(Reply reply) {
         return reply.lastBlock(code -> defines(code, tested::contains))
-                .map(reply::withImports)
+                .map(reply::withNeeded)
                 .or(() -> reply.lastBlock(this::continuesStarter).map(this::completedStarter))
                 .or(() -> reply.lastBlock(code -> defines(code, name -> true)))
                 .orElseGet(reply::firstBlock);
@@ -25,10 +26,15 @@ record Definitions(Set<String> tested, String starter) {
 
     /** Returns whether some code has a top-level function or class with a wanted name. */
     static boolean defines(String code, Predicate<String> isWanted) {
+        return names(code).stream().anyMatch(isWanted);
+    }
+
+    static List<String> names(String code) {
         return DEFINITION
                 .matcher(Reply.dedent(code))
                 .results()
-                .anyMatch(definition -> isWanted.test(definition.group(1)));
+                .map(definition -> definition.group(1))
+                .toList();
     }
 
     private boolean continuesStarter(String code) {

@@ -31,7 +31,7 @@ record InputTests(List<Case> cases, String checker) implements Tests {
 
     @Override
     public String program(Reply reply) {
-        return reply.withImports(reply.lastBlock(READING.asPredicate().and(WRITING.asPredicate()))
+        return reply.withNeeded(reply.lastBlock(READING.asPredicate().and(WRITING.asPredicate()))
                 .orElseGet(reply::firstBlock));
     }
 

@@ -3,7 +3,9 @@ package org.waggle.code;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -17,6 +19,7 @@ final class Reply {
     private static final Pattern FENCE = Pattern.compile("(?<!`)(`{3,}+) *+([\\w+#-]*+) *+(?:</\\w+>)?\\s*+$");
     private static final Pattern PYTHON = Pattern.compile("(?i)|py(?:thon)?3?");
     private static final Pattern IMPORT = Pattern.compile("(?:from [\\w.]++ )?import ");
+    private static final Pattern NAME = Pattern.compile("(?U)(?<![\\w.])\\w++");
     private static final Pattern SENTENCE = Pattern.compile("[A-Z][a-z']++ (?!(?:if|in|and|or|for|else) )[a-zA-Z`]");
     private static final Pattern TRIPLE_QUOTE = Pattern.compile("\"{3}|'{3}");
     private static final Pattern TAG = Pattern.compile("(?m)^ *+<(answer|code)>");
@@ -49,14 +52,31 @@ final class Reply {
         return blocks.get(Math.min(1, blocks.size() - 1));
     }
 
-    /** Returns a block without its indentation, after any earlier blocks that only import. */
-    String withImports(String block) {
-        return blocks.stream()
-                .takeWhile(earlier -> !earlier.equals(block))
-                .map(Reply::dedent)
-                .filter(earlier -> earlier.lines()
-                        .allMatch(line -> line.isBlank() || IMPORT.matcher(line).lookingAt()))
-                .collect(Collectors.joining("", "", dedent(block)));
+    /**
+     * Returns a block without its indentation, after the earlier blocks that it needs: those that only import, and the
+     * last to define each function or class that it uses and lacks.
+     */
+    String withNeeded(String block) {
+        String program = dedent(block);
+        for (int index = blocks.indexOf(block) - 1; index >= 0; index--) {
+            String earlier = dedent(blocks.get(index));
+            if (onlyImports(earlier) || supplies(earlier, program)) {
+                program = earlier + program;
+            }
+        }
+        return program;
+    }
+
+    private static boolean onlyImports(String code) {
+        return code.lines()
+                .allMatch(line -> line.isBlank() || IMPORT.matcher(line).lookingAt());
+    }
+
+    private static boolean supplies(String earlier, String program) {
+        Set<String> used =
+                NAME.matcher(program).results().map(MatchResult::group).collect(Collectors.toSet());
+        used.removeAll(Definitions.names(program));
+        return Definitions.defines(earlier, used::contains);
     }
 
     /** Returns the text before the first fence, followed by the blocks of Python. The last may be unclosed. */

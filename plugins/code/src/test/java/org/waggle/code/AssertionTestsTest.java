@@ -81,6 +81,7 @@ class AssertionTestsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             def f(a): a.sort()                          | a = [2, 1]~f(a)~assert a == [1, 2]
+            class f:~ __add__ = lambda s, o: s~ __lt__ = lambda s, o: True | assert f() + f() < f()
             def f(a): return a                          | a = {}~assert f(a=a) is a
             def f(n): yield from range(n)               | assert list(f(3)) == [0, 1, 2]
             def f(g): return g(2)                       | assert f(lambda x: x + 1) == 3

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -55,6 +56,18 @@ class ReplyTest {
 
             assertThat(program(reply)).as(reply).isEqualTo(ADD.strip());
         }
+    }
+
+    @Test
+    void theHelpersOfEarlierBlocksAreAdded() {
+        String one = "def one():\n    return 1\n";
+        String plus = "def plus(a, b):\n    return (a + b) * one()\n";
+        String add = "def add(a, b):\n    return plus(a, b)\n";
+        String reply = Stream.of(one, plus.replace('+', '-'), plus, "def unused():\n    exit()\n", add)
+                .map(FENCES.get(0))
+                .collect(Collectors.joining("Then:\n"));
+
+        assertThat(program(reply)).isEqualTo((one + plus + add).strip());
     }
 
     @ParameterizedTest

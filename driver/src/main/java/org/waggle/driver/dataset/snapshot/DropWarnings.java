@@ -3,6 +3,7 @@ package org.waggle.driver.dataset.snapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.waggle.common.message.Term;
 import org.waggle.common.warning.Warning;
@@ -13,8 +14,12 @@ import org.waggle.executor.prompt.task.BadRowAction;
 import org.waggle.executor.prompt.task.Preprocessing;
 import org.waggle.executor.prompt.task.RowTask;
 
-/** Warns if far more rows are dropped for a routine reason than in published datasets. */
-public record DropWarnings(RowTask settings, Map<RowStatus, Long> counts) {
+/**
+ * Warns if far more rows are dropped for a routine reason than in published datasets.
+ *
+ * @param lostText the stop for a few dropped documents that hold much of the text
+ */
+public record DropWarnings(RowTask settings, Map<RowStatus, Long> counts, Optional<Warning> lostText) {
     /** Empty or unusable rows are usual up to one for this many training rows. */
     private static final int ROWS_PER_DROP = 20;
 
@@ -29,6 +34,8 @@ public record DropWarnings(RowTask settings, Map<RowStatus, Long> counts) {
         if (count(RowStatus.TRAIN) > 0 && areMany(droppedUnasked())) {
             warnings.add(WarningKind.MANY_ROWS_DROPPED.of("many rows cannot be used: %s, beside %s to train on (%s)"
                     .formatted(listed(UNUSABLE), Quote.rows(count(RowStatus.TRAIN)), remedy())));
+        } else if (lostText.isPresent()) {
+            warnings.add(lostText.get());
         } else if (count(RowStatus.TRAIN) > 0
                 && UNUSABLE.stream().mapToLong(this::count).sum() * ROWS_PER_DROP > count(RowStatus.TRAIN)) {
             warnings.add(WarningKind.MANY_UNUSABLE_ROWS.of("many rows cannot be used: %s, beside %s to train on (%s)"

@@ -350,7 +350,7 @@ public record Snapshot(
                                 .orElse(List.of()),
                         rules().map(rules -> rules.fileHints(storage(), sources))
                                 .orElse(List.of()),
-                        new DropWarnings(settings, counts).all())
+                        new DropWarnings(settings, counts, observed.lostText(settings)).all())
                 .flatMap(List::stream)
                 .toList();
     }

@@ -38,6 +38,10 @@ public record ColumnName(List<String> words) {
     private static final Set<String> EXPLANATIONS =
             set("explanation explanations rationale reasoning thinking thought thoughts cot");
     private static final Set<String> TESTS = set("test tests");
+    /** Tests check a reply, but what came of them is something to ask about. */
+    private static final Set<String> OUTCOMES = set("result results log logs report reports failing failed failure");
+
+    private static final Set<String> VERDICTS = set("correct incorrect wrong verified valid invalid approved");
     private static final Set<String> REMARKS = set("critique justification reason reasons");
     private static final Set<String> REPLIES =
             set("answer answers label labels result output outputs response responses"
@@ -134,16 +138,26 @@ public record ColumnName(List<String> words) {
 
     /** Whether it holds a reply, or explains or judges one, so that a model is not meant to see it. */
     public boolean isAboutReply() {
+        return isAboutReply(false);
+    }
+
+    /** As {@link #isAboutReply()}. If the values are texts, {@code quality_report} is no rating. */
+    boolean isAboutReply(boolean hasTexts) {
         return !isPromptPart()
                 && (isReply()
                         || isSolution()
                         || isExplanation()
-                        || (isRating() && !last().equals("feedback"))
-                        || hasAny(TESTS)
+                        || (isRating() && !last().equals("feedback") && (!hasTexts || RATINGS.contains(last())))
+                        || (hasAny(TESTS) && !hasAny(OUTCOMES))
                         || REMARKS.contains(last()));
     }
 
-    private boolean isReply() {
+    /** Whether it says if something is right, as {@code is_correct} does. */
+    boolean isVerdict() {
+        return VERDICTS.contains(last());
+    }
+
+    boolean isReply() {
         return (hasAny(REPLIES) || hasAny(TRUTHS))
                 && words.stream()
                         .allMatch(word ->

@@ -119,7 +119,7 @@ public final class ColumnSurvey implements Serializable {
 
     private boolean mayBelongToPrompt(String path, ColumnContent content) {
         ColumnName name = ColumnName.of(ColumnPath.leaf(path));
-        if (name.isAboutReply() || name.isSourceOfPrompt() || describesColumn(path)) {
+        if (name.isAboutReply(content.isUsual(content.phrases())) || name.isSourceOfPrompt() || describesColumn(path)) {
             return false;
         }
         boolean mayVary = content.varies() || rows == 1;

@@ -51,6 +51,7 @@ public record UnreadColumns(
                 .findFirst()
                 .or(() -> promptPart(survey))
                 .or(() -> otherTruth(survey))
+                .or(() -> judgedAnswer(survey))
                 .or(() -> ratedReplies(findings))
                 .or(() -> weights(survey))
                 .filter(any -> !settings.hasTrainersColumns());
@@ -181,6 +182,24 @@ public record UnreadColumns(
                                         Quote.of(column.getKey()),
                                         Quote.rows(column.getValue().marks()),
                                         roles())));
+    }
+
+    /** A verdict is about the ground truth, unless the table has a reply that it could judge. */
+    private Optional<Warning> judgedAnswer(ColumnSurvey survey) {
+        boolean hasReply = has(RowTask.COMPLETION)
+                || survey.contents().keySet().stream()
+                        .map(ColumnName::of)
+                        .anyMatch(name -> !name.isVerdict() && (name.isReply() || name.isSolution()));
+        return survey.contents().entrySet().stream()
+                .filter(column -> has(RowTask.ANSWER) && !isSupervised && !hasReply && !isRead(column.getKey()))
+                .filter(column -> ColumnName.of(column.getKey()).isVerdict()
+                        && column.getValue().varies())
+                .filter(column ->
+                        column.getValue().verdicts() == column.getValue().rows())
+                .findFirst()
+                .map(column -> WarningKind.AMBIGUOUS_COLUMN.of(
+                        "every row's answer would be paid for, although column %s may mark some as wrong (select the right rows with SQL; to use all, set task.columns, now %s)"
+                                .formatted(Quote.of(column.getKey()), roles())));
     }
 
     private String unseen(String column, ColumnContent content) {

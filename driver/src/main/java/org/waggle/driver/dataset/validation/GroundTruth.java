@@ -2,10 +2,10 @@ package org.waggle.driver.dataset.validation;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.waggle.common.data.Problem;
@@ -24,7 +24,8 @@ import org.waggle.executor.score.reward.math.MathAnswer;
 
 /** Rejects a detected ground truth, if only the user can tell what the rewards should compare replies with. */
 record GroundTruth(RowTask settings, Problem problem) {
-    private static final Pattern NUMBER = Pattern.compile("-?[0-9]{1,30}(\\.[0-9]{1,30})?");
+    private static final Pattern CHOICE = Pattern.compile("[A-J]");
+    private static final Pattern VALUE = Pattern.compile("^[A-J]$|[0-9]");
 
     /** Checks it for the rewards of the row's split. */
     void check(Map<String, Reward> rewards) throws BadRow {
@@ -37,9 +38,7 @@ record GroundTruth(RowTask settings, Problem problem) {
                     parts.stream().anyMatch(part -> part instanceof MathAnswer || part instanceof Numeric);
             if (comparesValues || parts.stream().anyMatch(ExactMatch.class::isInstance)) {
                 refuseObject(entry.getKey());
-            }
-            if (comparesValues) {
-                refuseSeveralNumbers(entry.getKey());
+                refuseSeveral(entry.getKey(), comparesValues ? VALUE.asPredicate() : CHOICE.asMatchPredicate());
             }
             if (Consumers.needsAnswer(entry.getValue())) {
                 refuseNegative(entry.getKey());
@@ -75,16 +74,17 @@ record GroundTruth(RowTask settings, Problem problem) {
                 : Stream.of(path);
     }
 
-    /** Spellings of one value, such as 2 and 2.0, can only be alternatives. */
-    private void refuseSeveralNumbers(String reward) throws BadRow {
-        long values = AcceptedAnswers.listed(problem.answer()).stream()
-                .filter(NUMBER.asMatchPredicate())
-                .map(number -> new BigDecimal(number).stripTrailingZeros())
-                .distinct()
-                .count();
-        if (values > 1) {
+    /**
+     * Spellings of one value, such as 2 and 2.0, can only be alternatives. So are texts, by the custom of datasets of
+     * questions, whose aliases may be different years.
+     */
+    private void refuseSeveral(String reward, Predicate<String> isValue) throws BadRow {
+        List<String> values = AcceptedAnswers.listed(problem.answer()).stream()
+                .filter(isValue)
+                .toList();
+        if (values.stream().skip(1).anyMatch(value -> !MathAnswer.areEqual(values.get(0), value))) {
             throw new MissingRole(
-                    "column '%s' lists different numbers, and the reward %s would accept any one of them (if that is"
+                    "column '%s' lists different values, and the reward %s would accept any one of them (if that is"
                             + " right, use %s; to require all, join them with SQL, as in array_join(%s, ', '))",
                     column(), reward, ColumnHints.options(settings.columns()), column());
         }

@@ -1,7 +1,7 @@
 package org.waggle.driver.dataset.validation;
 
 import java.io.Serializable;
-import java.util.List;
+import java.util.Optional;
 import org.waggle.common.message.Term;
 import org.waggle.common.warning.Warning;
 import org.waggle.common.warning.WarningKind;
@@ -37,14 +37,14 @@ public final class LongTexts implements Serializable {
     }
 
     /** Returns a stop if much of the text is dropped. Without any text that fits, the run fails with its counts. */
-    List<Warning> warnings() {
+    Optional<Warning> warning() {
         return kept > 0 && dropped * KEPT_PER_DROPPED > kept
-                ? List.of(WarningKind.MANY_ROWS_DROPPED.of(
+                ? Optional.of(WarningKind.MANY_ROWS_DROPPED.of(
                         "%d%% of the text would be dropped, in %s longer than the model's context (split the documents, cut them with %s, or use a model with a longer context)"
                                 .formatted(
                                         Math.round(100.0 * dropped / (dropped + kept)),
                                         Quote.rows(rows),
                                         Term.KEY.of("task.truncate"))))
-                : List.of();
+                : Optional.empty();
     }
 }

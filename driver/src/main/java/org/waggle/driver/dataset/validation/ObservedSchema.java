@@ -106,9 +106,13 @@ public record ObservedSchema(
         survey.prompts().warning().ifPresent(warnings::add);
         warnings.addAll(survey.rewards().warnings(consumers.train().rewards()));
         warnings.addAll(survey.labels().warnings(consumers.phases()));
-        warnings.addAll(survey.texts().warnings());
         warnings.addAll(survey.hints().warnings(locations));
         return warnings;
+    }
+
+    /** Returns a stop if long documents hold much of a plain text; call it on the driver after the job. */
+    public Optional<Warning> lostText(RowTask settings) {
+        return survey(settings).texts().warning();
     }
 
     /** Returns the summary's lines about what the rewards score; call it on the driver after the job. */

@@ -40,8 +40,8 @@ enum RowHint {
                     + " remove them, or give the column the feature Json())"),
     STRUCT_ARGUMENTS(
             WarningKind.STRUCT_TOOL_ARGUMENTS,
-            "tool call arguments are a struct, so all calls have the key order and number types of the table's"
-                    + " schema, as in %s (to keep those of each call, store the arguments as JSON text)"),
+            "tool call arguments are a struct, so all calls have the key order of the table's"
+                    + " schema, as in %s (to keep that of each call, store the arguments as JSON text)"),
     TRAINED_ANYWAY(WarningKind.INVALID_ROWS_TRAINED, "rows are trained as TRL trains them, despite this: %s");
 
     private final WarningKind kind;

@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
@@ -33,6 +34,7 @@ import org.waggle.executor.text.tokenizer.ReservedExtra;
  */
 record RowInspection(RowTask settings, RequiredColumns required, ModelSpec model, boolean hasStructArguments) {
     private static final Set<String> LOGGED = Set.of("response", "output");
+    private static final Pattern SHORT = Pattern.compile("[0-9]+|[a-z]{1,3}");
     private static final List<String> COMPLETIONS = List.of(
             RowTask.COMPLETION,
             RowTask.CHOSEN,
@@ -82,15 +84,27 @@ record RowInspection(RowTask settings, RequiredColumns required, ModelSpec model
                 || !LOGGED.contains(column.toLowerCase(Locale.ROOT))) {
             return Optional.empty();
         }
-        String reply = Characters.folded(problem.extra().getOrDefault(RowTask.COMPLETION, ""));
+        String reply = problem.extra().getOrDefault(RowTask.COMPLETION, "");
         String answer = FinalAnswer.ofGroundTruth(problem.answer());
         boolean isRight = Stream.concat(Stream.of(answer), AcceptedAnswers.listed(answer).stream())
-                .map(Characters::folded)
-                .anyMatch(reply::contains);
+                .anyMatch(accepted -> mentions(reply, accepted));
         return isRight
                 ? Optional.empty()
                 : Optional.of("column '%s' beside column '%s'"
                         .formatted(column, settings.columns().get(RowTask.ANSWER)));
+    }
+
+    /** Nearly any text has a short answer within some word or number, and the letter of a choice as an article. */
+    private static boolean mentions(String reply, String answer) {
+        String folded = Characters.folded(answer);
+        if (!SHORT.matcher(folded).matches()) {
+            return Characters.folded(reply).contains(folded);
+        }
+        String same = Character.isDigit(folded.charAt(0)) ? "[0-9]" : "[A-Za-z]";
+        boolean isChoice = answer.length() == 1 && Character.isUpperCase(answer.charAt(0));
+        return Pattern.compile("(?<!%1$s)%2$s(?!%1$s)".formatted(same, isChoice ? answer : folded))
+                .matcher(isChoice ? reply : Characters.folded(reply))
+                .find();
     }
 
     private void inspectTurns(Problem problem, Map<RowHint, String> found) {

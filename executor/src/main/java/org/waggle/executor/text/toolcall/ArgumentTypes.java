@@ -53,6 +53,23 @@ public record ArgumentTypes(JsonNode tools) {
         return converted(call, false);
     }
 
+    /**
+     * Restores, in place, the types of arguments that a table has widened to fit other calls: numbers that became
+     * strings, and integers that became fractions.
+     */
+    public void restore(String tool, ObjectNode arguments) {
+        JsonNode root = schema(tool);
+        arguments.properties().forEach(argument -> {
+            JsonNode value = argument.getValue();
+            List<String> types = types(root.path("properties").path(argument.getKey()), root, new HashSet<>());
+            if (value.isTextual() && !types.contains("string")) {
+                argument.setValue(converted(value, types));
+            } else if (value.isFloatingPointNumber() && types.contains("integer") && !types.contains("number")) {
+                as("integer", value.asText()).ifPresent(argument::setValue);
+            }
+        });
+    }
+
     /** Returns the schemas of a tool's parameters by name; a missing node for an unknown tool. */
     public JsonNode parameters(String tool) {
         return schema(tool).path("properties");

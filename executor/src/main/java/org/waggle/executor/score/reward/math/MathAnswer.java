@@ -39,6 +39,13 @@ public record MathAnswer(
         return isRight ? 1 : 0;
     }
 
+    /** Returns whether two ground truths are the same value, such as {@code 1/2} and {@code 0.5}. */
+    public static boolean areEqual(String one, String other) {
+        return FinalAnswer.readingsOfGroundTruth(one).stream()
+                .anyMatch(reference -> FinalAnswer.readingsOfGroundTruth(other).stream()
+                        .anyMatch(answer -> matches(reference, answer)));
+    }
+
     private static boolean matches(String reference, String text) {
         String answer = ChoiceLetter.is(reference) ? ChoiceLetter.narrowed(text) : text;
         return isVerbatim(reference, answer)

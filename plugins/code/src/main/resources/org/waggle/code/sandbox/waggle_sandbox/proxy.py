@@ -4,8 +4,10 @@ import operator
 from collections.abc import Callable
 from typing import Any
 
-# What a proxy can do with its object. Arithmetic, order and `in` are absent: an object could use them to agree with
-# whatever a test expects.
+# These need two objects of the other process. With a value that a test states, an object could use them to agree with it.
+_BETWEEN_PROXIES = ("add", "sub", "mul", "matmul", "truediv", "floordiv", "mod", "and", "or", "xor", "lt", "le", "gt", "ge")
+
+# What a proxy can do with its object. For the same reason, `in` is absent.
 OPERATIONS: dict[str, Callable[..., Any]] = {
     "call": lambda function, /, *arguments, **keywords: function(*arguments, **keywords),
     "getattr": getattr,
@@ -21,11 +23,17 @@ OPERATIONS: dict[str, Callable[..., Any]] = {
     "eq": operator.eq,
     "hash": hash,
     "instancecheck": lambda kind, value: isinstance(value, kind),
+    "neg": operator.neg,
+    **{name: getattr(operator, f"__{name}__") for name in _BETWEEN_PROXIES},
 }
 
 
 def _forwarded(operation: str) -> Callable[..., Any]:
     return lambda self, /, *arguments, **keywords: self._request(operation, self, *arguments, **keywords)
+
+
+def _between_proxies(operation: str) -> Callable[..., Any]:
+    return lambda self, other: self._request(operation, self, other) if isinstance(other, Proxy) else NotImplemented
 
 
 class Proxy:
@@ -55,3 +63,8 @@ class Proxy:
     __repr__ = _forwarded("repr")
     __hash__ = _forwarded("hash")
     __instancecheck__ = _forwarded("instancecheck")
+    __neg__ = _forwarded("neg")
+
+
+for _name in _BETWEEN_PROXIES:
+    setattr(Proxy, f"__{_name}__", _between_proxies(_name))
