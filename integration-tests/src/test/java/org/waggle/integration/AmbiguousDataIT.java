@@ -93,6 +93,7 @@ class AmbiguousDataIT {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         'solution':'By rule 99.','final_answer':'3'             | ground truth: 3
+        'answer':'3 packs for 30.','final_answer':'3'           | final_answer (answer)
         'tools':[{'name':'add','parameters':{}}],'answer':'3'   | tools (prompt_tools)
         'context':'A list.','instruction':'Count them.'         | Count them.
         'documents':['There are nine.','Or ten.']               | There are nine.
@@ -172,6 +173,8 @@ class AmbiguousDataIT {
         'feedback':{'stars':#}                                 | sft  | column feedback.stars may mark some as bad
         'rating':#                                             | grpo |
         'response':'Say #.','corrected_response':'It is 9#.'   | sft  | although column corrected_response differs
+        'response':'Say #.','best_response':'It is 9#.'        | sft  | although column best_response differs
+        'tolerance':0.05                                       | grpo | no reward reads column tolerance
         'response':'No idea.'                                  | sft  | replies that lack the right answer
         'response':'There are 1#1.'                            | sft  | replies that lack the right answer
         'feedback_text':'The soup came cold on day 9#.'        | grpo | would not see column feedback_text

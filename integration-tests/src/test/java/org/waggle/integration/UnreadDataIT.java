@@ -91,14 +91,14 @@ class UnreadDataIT {
     void shortValuesThatVaryAreReportedUnlessTheyAreStampsOrPartOfTheText() throws IOException {
         String task = rows(
                 "a.jsonl",
-                "{'question':'Convert # <kg|lb> to grams.','answer':'7#','tolerance':<0.01|0.5>,'zq':'<de|fr>','mass':#,"
+                "{'question':'Convert # <kg|lb> to grams.','answer':'7#','noise':<0.01|0.5>,'zq':'<de|fr>','mass':#,"
                         + "'from':'<kg|lb>','dt':'2026-01-0#','origin_sha':'9a9b6eb4a1cb49d1#','page':'https://example.com/#',"
                         + "'num_words':1#,'batch':10#,'retries':3}");
 
         data.shown(task, GRPO, MATH);
 
         assertThat(warning(WarningKind.UNREAD_COLUMNS))
-                .startsWith("columns that are not read: tolerance (4 rows, such as 0.01 and 0.5), zq (4 rows, such as"
+                .startsWith("columns that are not read: noise (4 rows, such as 0.01 and 0.5), zq (4 rows, such as"
                         + " \"de\" and \"fr\"), batch (4 rows, such as 100 and 101). ");
         data.shown(
                 task,

@@ -39,6 +39,17 @@ class UnreadFilesIT {
         return "{path: '%s', format: jsonl}".formatted(folder.resolve("a"));
     }
 
+    @Test
+    void documentsBesidePlainTextsStopTheRun() throws IOException {
+        String task = write("notes.txt README.md").replace("jsonl", "text");
+        data.shown(task, "sft");
+        assertThat(data.refusals()).isEmpty();
+
+        write("guide.md");
+        data.shown(task, "sft");
+        assertThat(data.refusals()).singleElement().asString().contains("guide.md");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         train#.jsonl | extra.csv

@@ -9,9 +9,9 @@ import org.waggle.common.data.Completion;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.data.StopReason;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.recipe.Components;
 import org.waggle.common.spi.Reward;
-import org.waggle.common.spi.Verifier;
+import org.waggle.executor.score.reward.Finished;
+import org.waggle.executor.score.reward.Length;
 import org.waggle.executor.score.reward.answer.FinalAnswer;
 
 /**
@@ -25,11 +25,10 @@ public record CutAnswers(int cut, int all) implements Serializable {
     /** The count of no completions. */
     public static final CutAnswers NONE = new CutAnswers(0, 0);
 
-    /** Returns the channels that check an answer or its format. */
-    public static List<String> verifiers(Map<String, Reward> rewards) {
+    /** Returns the channels that may judge an answer, which are all but those that measure the length. */
+    public static List<String> judges(Map<String, Reward> rewards) {
         return rewards.entrySet().stream()
-                .filter(channel ->
-                        !Components.all(channel.getValue(), Verifier.class).isEmpty())
+                .filter(channel -> !(channel.getValue() instanceof Finished || channel.getValue() instanceof Length))
                 .map(Map.Entry::getKey)
                 .toList();
     }
@@ -37,21 +36,21 @@ public record CutAnswers(int cut, int all) implements Serializable {
     /**
      * Counts the completions of a group.
      *
-     * @param verifiers what {@link #verifiers} returns. Without any, whatever follows the reasoning is an answer.
+     * @param judges what {@link #judges} returns. Without any, whatever follows the reasoning is an answer.
      */
-    public static CutAnswers of(ScoredGroup scored, List<String> verifiers) {
+    public static CutAnswers of(ScoredGroup scored, List<String> judges) {
         List<Completion> completions = scored.group().completions();
         long cut = IntStream.range(0, completions.size())
                 .filter(place -> completions.get(place).stop() == StopReason.LENGTH)
                 .filter(place -> completions.get(place).endsInReasoning()
-                        || (isUnpaid(scored, place, verifiers) && statesNoAnswer(completions.get(place))))
+                        || (isUnpaid(scored, place, judges) && statesNoAnswer(completions.get(place))))
                 .count();
         return new CutAnswers((int) cut, completions.size());
     }
 
-    private static boolean isUnpaid(ScoredGroup scored, int place, List<String> verifiers) {
+    private static boolean isUnpaid(ScoredGroup scored, int place, List<String> judges) {
         return scored.channels().entrySet().stream()
-                .filter(channel -> verifiers.contains(channel.getKey()))
+                .filter(channel -> judges.contains(channel.getKey()))
                 .mapToDouble(channel -> channel.getValue().values()[place])
                 .filter(score -> !Double.isNaN(score))
                 .max()

@@ -21,11 +21,11 @@ class CutAnswersTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         First we add 1 and | LENGTH | check | 0 | 1
-        First we add 1 and | LENGTH | judge | 0 | 0
+        First we add 1 and | LENGTH | other | 0 | 0
         First we add 1 and | END_OF_SEQUENCE | check | 0 | 0
         print(2) This program adds | LENGTH | check | 1 | 0
         So \\boxed{3}. Next question: what | LENGTH | check | 0 | 0
-        <think>First we add 1 and | LENGTH | judge | 0 | 1
+        <think>First we add 1 and | LENGTH | other | 0 | 1
         """)
     void aCompletionCountsIfTheLimitKeptItFromAnswering(
             String text, StopReason stop, String channel, int score, int cut) {
@@ -38,8 +38,8 @@ class CutAnswersTest {
     }
 
     @Test
-    void aRewardOfTheLengthIsNoVerifier() {
-        assertThat(CutAnswers.verifiers(Map.of("end", new Finished(), "sum", new MathAnswer(UnfinishedReasoning.ZERO))))
+    void aRewardOfTheLengthJudgesNoAnswer() {
+        assertThat(CutAnswers.judges(Map.of("end", new Finished(), "sum", new MathAnswer(UnfinishedReasoning.ZERO))))
                 .containsExactly("sum");
     }
 }

@@ -69,6 +69,7 @@ class AssertionTestsTest {
             class f(str):~ def __eq__(s, o): return True  | assert [f()] == ['a']
             class f:~ def __sub__(s, o): return 0         | assert abs(f() - 1) < 1e-6
             class f:~ def __contains__(s, o): return True | assert 1 in f()
+            from contextlib import suppress as f          | with f(Exception): assert 1 == 2
             def abs(x): return 0~def f(): return 9        | assert abs(f() - 1) < 1e-6
             import builtins~builtins.set = bool~f = lambda: [9] | assert set(f()) == set([1])
             import math~math.isclose = max~f = lambda: 9  | assert math.isclose(f(), 1)
@@ -82,6 +83,9 @@ class AssertionTestsTest {
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             def f(a): a.sort()                          | a = [2, 1]~f(a)~assert a == [1, 2]
             class f:~ __add__ = lambda s, o: s~ __lt__ = lambda s, o: True | assert f() + f() < f()
+            async def f(a): return a + 1                | import asyncio~assert asyncio.run(f(1)) == 2
+            from contextlib import nullcontext as f     | with f(3) as a: assert a == 3
+            class f:~ def __delitem__(s, k): s.k = k    | a = f()~del a[3]~assert a.k == 3
             def f(a): return a                          | a = {}~assert f(a=a) is a
             def f(n): yield from range(n)               | assert list(f(3)) == [0, 1, 2]
             def f(g): return g(2)                       | assert f(lambda x: x + 1) == 3
@@ -171,6 +175,7 @@ class AssertionTestsTest {
             import pip~assert add(1, 2) == 3     | ModuleNotFoundError: No module named 'pip'
             from solution import add~def test(): import pip; assert add(1, 2) | ModuleNotFoundError: No module named 'pip' (add it to sandbox.packages)
             def test(tmp_path): assert add(1, 2) | ValueError: test needs the fixture tmp_path
+            with mock.patch('builtins.input'): assert add(1, 2) | ValueError: they patch the program
             async def test(): assert add(1, 2)   | ValueError: test is a coroutine
             @fixture(autouse=True)~def a(): pass~assert add(1, 2) | ValueError: they need an autouse fixture
             """)

@@ -41,6 +41,7 @@ final class CommonColumns {
     static void assign(Roles roles) {
         roles.assign(RowTask.ANSWER, ANSWERS.toArray(String[]::new));
         roles.assign(RowTask.COMPLETION, "completion", "response", "output");
+        preferFinalAnswer(roles);
         if (roles.isIn(RowTask.ANSWER, SQUAD_ANSWERS)) {
             roles.assign(RowTask.COMPLETION, SQUAD_ANSWERS + ".0");
         }
@@ -65,6 +66,19 @@ final class CommonColumns {
                 .filter(column ->
                         roles.has(RowTask.PROMPT) && listsObjects(roles.schema().sample(column)))
                 .ifPresent(column -> roles.columns().put(RowTask.PROMPT_TOOLS, column));
+    }
+
+    /** Beside a final answer, a sentence is the reply that leads to it. */
+    private static void preferFinalAnswer(Roles roles) {
+        String first = roles.columns().getOrDefault(RowTask.ANSWER, "");
+        roles.free(ANSWERS.toArray(String[]::new))
+                .filter(next -> next.strip().equalsIgnoreCase("final_answer"))
+                .filter(next ->
+                        roles.isIn(RowTask.ANSWER, "answer") && !roles.schema().isScalar(first))
+                .ifPresent(next -> {
+                    roles.columns().put(RowTask.ANSWER, next);
+                    roles.columns().putIfAbsent(RowTask.COMPLETION, first);
+                });
     }
 
     private static void assignPrompt(Roles roles) {

@@ -28,8 +28,14 @@ import org.waggle.executor.prompt.task.DataFormat;
 record RowFiles(Storage storage, DataFormat format, Supplier<Collection<String>> columns) {
     private static final String DATABASES = "sqlite3?|db|duckdb";
 
+    private static final String DOCUMENTS = "md|rst|html|pdf|docx?|tex";
+
+    /** Beside plain texts, a document is one more text, unless it describes the folder. */
+    private static final Pattern DOCUMENT = Pattern.compile(
+            "(?is)(?!(.*/)?(readme|licen[cs]e|notice|changelog|contributing)[^/]*$).*\\.(" + DOCUMENTS + ")");
+
     /** Documentation, code, settings, checksums, media, databases, and Iceberg's and Spider's metadata. */
-    private static final Pattern NO_ROWS = Pattern.compile("(?is).*\\.(md|rst|html|pdf|docx?|tex|bib|cff"
+    private static final Pattern NO_ROWS = Pattern.compile("(?is).*\\.(" + DOCUMENTS + "|bib|cff"
             + "|pyc?|ipynb|sh|r|scala|java|js|sql|jinja|ya?ml|toml|cfg|ini|log|lock|crc|md5|sha\\d*|dvc"
             + "|svg|wav|mp[34]|flac|ogg|opus|m4a|mov|avi|mkv|webm|" + DATABASES + ")"
             + "|(.*/)?(requirements[^/]*|readme[^/.]*|licen[cs]e[^/.]*|notice|copying|citation|authors|changelog"
@@ -75,11 +81,13 @@ record RowFiles(Storage storage, DataFormat format, Supplier<Collection<String>>
                 && !isDescription(file);
     }
 
-    private static boolean isNoTable(DataFile file) {
+    private boolean isNoTable(DataFile file) {
         return file.status().getLen() == 0
                 || FolderLayout.isMetadata(file)
                 || DataFormat.IMAGES.fits(file.name())
-                || NO_ROWS.matcher(file.name()).matches();
+                || (NO_ROWS.matcher(file.name()).matches()
+                        && !(format == DataFormat.TEXT
+                                && DOCUMENT.matcher(file.name()).matches()));
     }
 
     private static boolean isUnpacked(DataFile file, Set<String> folders) {

@@ -47,11 +47,11 @@ public record ColumnName(List<String> words) {
             set("answer answers label labels result output outputs response responses"
                     + " reply completion completions prediction chosen rejected");
     private static final Set<String> TRUTHS = set(
-            "truth truths gt gold golden expected correct corrected revised edited true reference references target targets");
+            "truth truths gt gold golden expected correct corrected revised edited true reference references target targets final best");
     /**
      * Words that tell replies apart. With any other word, as in {@code tool_output}, a name may be that of an input.
      */
-    private static final Set<String> KINDS_OF_REPLY = set("ground long short best final full raw original normalized"
+    private static final Set<String> KINDS_OF_REPLY = set("ground long short full raw original normalized"
             + " alternative other wrong incorrect model generated predicted possible accepted");
     /** Metadata that may also say what is asked for. */
     private static final Set<String> REQUESTS =
@@ -150,6 +150,10 @@ public record ColumnName(List<String> words) {
                         || (isRating() && !last().equals("feedback") && (!hasTexts || RATINGS.contains(last())))
                         || (hasAny(TESTS) && !hasAny(OUTCOMES))
                         || REMARKS.contains(last()));
+    }
+
+    boolean isTolerance() {
+        return Set.of("tolerance", "tol", "atol", "rtol").contains(last());
     }
 
     /** Whether it says if something is right, as {@code is_correct} does. */

@@ -52,6 +52,7 @@ public record UnreadColumns(
                 .or(() -> promptPart(survey))
                 .or(() -> otherTruth(survey))
                 .or(() -> judgedAnswer(survey))
+                .or(() -> tolerance(survey))
                 .or(() -> ratedReplies(findings))
                 .or(() -> weights(survey))
                 .filter(any -> !settings.hasTrainersColumns());
@@ -200,6 +201,16 @@ public record UnreadColumns(
                 .map(column -> WarningKind.AMBIGUOUS_COLUMN.of(
                         "every row's answer would be paid for, although column %s may mark some as wrong (select the right rows with SQL; to use all, set task.columns, now %s)"
                                 .formatted(Quote.of(column.getKey()), roles())));
+    }
+
+    private Optional<Warning> tolerance(ColumnSurvey survey) {
+        return survey.contents().keySet().stream()
+                .filter(column -> has(RowTask.ANSWER) && !isSupervised && !isRead(column))
+                .filter(column -> ColumnName.of(column).isTolerance())
+                .findFirst()
+                .map(column -> WarningKind.AMBIGUOUS_COLUMN.of(
+                        "no reward reads column %s, so a reply within that tolerance may score 0 (read it in a reward function; or give the reward numeric its tolerance, and set task.columns, now %s)"
+                                .formatted(Quote.of(column), roles())));
     }
 
     private String unseen(String column, ColumnContent content) {

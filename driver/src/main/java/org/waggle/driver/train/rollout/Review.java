@@ -45,9 +45,9 @@ public final class Review {
         List<Sample> shown = extremes(scored);
         context.describe(step.stage("score"));
         Map<Sample, ScoredExample> examples = new HashMap<>();
-        List<String> verifiers =
-                CutAnswers.verifiers(context.recipe().of(step.phase()).rewards());
-        List<Found> found = collect(scored, shown, verifiers);
+        List<String> judges =
+                CutAnswers.judges(context.recipe().of(step.phase()).rewards());
+        List<Found> found = collect(scored, shown, judges);
         found.forEach(group -> examples.putAll(group.examples()));
         requireRoom(context, step.phase(), found.stream().map(Found::cut).reduce(CutAnswers.NONE, CutAnswers::plus));
         return lines(
@@ -76,22 +76,22 @@ public final class Review {
         return ranked.size() < 2 ? ranked : List.of(ranked.get(0), ranked.get(ranked.size() - 1));
     }
 
-    private static List<Found> collect(Scored scored, List<Sample> shown, List<String> verifiers) {
+    private static List<Found> collect(Scored scored, List<Sample> shown, List<String> judges) {
         JavaRDD<Found> found = scored.batches()
                 .flatMap(batch -> ScoredGroupCodec.decode(batch).stream()
-                        .map(group -> examine(group, shown, verifiers))
+                        .map(group -> examine(group, shown, judges))
                         .iterator());
         return Transfers.collectSorted(found, Comparator.comparing(Found::group));
     }
 
-    private static Found examine(ScoredGroup scored, List<Sample> shown, List<String> verifiers) {
+    private static Found examine(ScoredGroup scored, List<Sample> shown, List<String> judges) {
         GroupId id = scored.group().id();
         Map<Sample, ScoredExample> examples = new HashMap<>();
         shown.stream()
                 .filter(sample -> sample.group().equals(id))
                 .forEach(sample -> examples.put(
                         sample, ScoredExample.of(scored, scored.group().place(sample.sample()))));
-        return new Found(id, examples, CutAnswers.of(scored, verifiers));
+        return new Found(id, examples, CutAnswers.of(scored, judges));
     }
 
     private static List<String> lines(Step step, List<ScoredExample> examples) {

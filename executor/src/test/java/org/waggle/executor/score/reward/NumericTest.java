@@ -118,6 +118,14 @@ class NumericTest {
     }
 
     @Test
+    void aComputedGroundTruthLosesItsRoundingError() {
+        Numeric exact = new Numeric(0, false, Numeric.Reading.WHOLE, UnfinishedReasoning.ZERO);
+        assertThat(score(exact, String.valueOf(1.1 * 3), "3.3")).isEqualTo(1);
+        assertThat(score(exact, String.valueOf(0.7 + 0.1), "0.8")).isEqualTo(1);
+        assertThat(score(exact, "3.3000000001", "3.3")).isZero();
+    }
+
+    @Test
     void numbersAreNotRounded() {
         Numeric exact = new Numeric(0, false, Numeric.Reading.WHOLE, UnfinishedReasoning.ZERO);
         assertThat(score(exact, "10000000000000000", "9999999999999999")).isZero();

@@ -1,6 +1,9 @@
 package org.waggle.executor.score.reward.answer;
 
+import java.math.BigDecimal;
+import java.math.MathContext;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Reasoning;
 import org.waggle.common.data.StopReason;
@@ -9,6 +12,11 @@ import org.waggle.common.data.StopReason;
 public final class FinalAnswer {
     /** Maximum number of characters to search. */
     private static final int LONGEST = 10_000;
+
+    private static final Pattern DOUBLE = Pattern.compile("-?[0-9]{1,14}\\.[0-9]{1,24}");
+
+    /** The digits of a double that a few operations leave intact. */
+    private static final MathContext RELIABLE = new MathContext(14);
 
     private FinalAnswer() {}
 
@@ -56,9 +64,18 @@ public final class FinalAnswer {
         return WrittenNumbers.readings(answer, WrittenNumbers.POINTED);
     }
 
-    /** As {@link #readings}, for a ground truth. Its {@code 1.125} is a decimal, but its {@code 1.200} need not be. */
+    /**
+     * As {@link #readings}, for a ground truth. Its {@code 1.125} is a decimal, but its {@code 1.200} need not be. A
+     * computed {@code 3.3000000000000003} is also {@code 3.3}.
+     */
     public static List<String> readingsOfGroundTruth(String groundTruth) {
-        return WrittenNumbers.readings(normalized(ofGroundTruth(groundTruth)), WrittenNumbers.POINTED_AND_ROUND);
+        String answer = normalized(ofGroundTruth(groundTruth));
+        if (DOUBLE.matcher(answer).matches() && new BigDecimal(answer).precision() > RELIABLE.getPrecision() + 1) {
+            return List.of(
+                    answer,
+                    new BigDecimal(answer).round(RELIABLE).stripTrailingZeros().toPlainString());
+        }
+        return WrittenNumbers.readings(answer, WrittenNumbers.POINTED_AND_ROUND);
     }
 
     private static String end(String text) {

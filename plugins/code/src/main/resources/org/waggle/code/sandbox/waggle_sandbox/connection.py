@@ -4,6 +4,7 @@ import builtins
 import json
 import os
 from collections.abc import Callable
+from types import CoroutineType
 from typing import Any
 
 from waggle_sandbox.proxy import Proxy
@@ -87,6 +88,8 @@ class Connection:
         if id(value) in self._numbers_of_borrowed:
             return "yours", self._numbers_of_borrowed[id(value)]
         self._lent[id(value)] = value
+        if isinstance(value, CoroutineType):
+            return "coroutine", [id(value)]
         if not (isinstance(value, type) and issubclass(value, Exception)):
             return "object", [id(value)]
         if _ERRORS.get(value.__name__) is value:
@@ -98,12 +101,18 @@ class Connection:
             return self._lent[content]
         if tag == "built-in error":
             return _ERRORS[content]
+        if tag == "coroutine":
+            return self._awaited(self._resolve("object", content))
         number = content[0]
         if number not in self._borrowed:
             # `except` needs a real class, so an exception class gets an empty copy instead of a proxy.
             self._borrowed[number] = type(content[1], (content[2],), {}) if tag == "error" else Proxy(self.request)
             self._numbers_of_borrowed[id(self._borrowed[number])] = number
         return self._borrowed[number]
+
+    async def _awaited(self, coroutine: Proxy) -> Any:
+        """Runs a coroutine of the other process to its end. asyncio accepts no proxy in its place."""
+        return self.request("await", coroutine)
 
 
 def _error(operation: str, kind: type[Exception], details: tuple[Any, ...]) -> Exception:

@@ -1,5 +1,6 @@
 """Stands in for an object of the other process, such as a function, a generator or an instance."""
 
+import importlib
 import operator
 from collections.abc import Callable
 from typing import Any
@@ -14,6 +15,10 @@ OPERATIONS: dict[str, Callable[..., Any]] = {
     "setattr": setattr,
     "getitem": operator.getitem,
     "setitem": operator.setitem,
+    "delitem": operator.delitem,
+    "enter": lambda manager: manager.__enter__(),
+    "exit": lambda manager, kind: manager.__exit__(kind, kind and kind.__new__(kind), None),
+    "await": lambda coroutine: importlib.import_module("asyncio").run(coroutine),
     "iter": iter,
     "next": next,
     "len": len,
@@ -51,6 +56,12 @@ class Proxy:
         """An object is asked only about another of its own process, so it never equals a value that a test states."""
         return isinstance(other, Proxy) and self._request("eq", self, other) is True
 
+    def __exit__(self, kind: type[BaseException] | None, *_: object) -> None:
+        """An object may not suppress an exception, which could be a failed assertion."""
+        self._request("exit", self, kind if kind and issubclass(kind, Exception) else None)
+
+    __enter__ = _forwarded("enter")
+    __delitem__ = _forwarded("delitem")
     __call__ = _forwarded("call")
     __setattr__ = _forwarded("setattr")
     __getitem__ = _forwarded("getitem")

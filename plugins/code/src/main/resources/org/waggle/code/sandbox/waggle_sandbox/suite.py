@@ -47,6 +47,8 @@ class Suite:
             raise ValueError("they assert nothing, so a wrong answer would pass")
         if any(isinstance(node, ast.keyword) and node.arg == "autouse" for node in nodes):
             raise ValueError("they need an autouse fixture (use setup_function or setup_method)")
+        if any(_patches_program(node) for node in nodes):
+            raise ValueError("they patch the program or a built-in, which a program in another process does not notice")
         if discovered := discover(tree, mentioned, {FIXTURE} if has_capsys else set()):
             WithoutRunners().visit(tree)
         tree.body = self._wrapped(tree.body)
@@ -112,3 +114,8 @@ def defined_names(source: str) -> set[str]:
     with contextlib.suppress(SyntaxError, ValueError):
         return {node.name for node in ast.parse(source).body if isinstance(node, _DEFINITIONS)}
     return set()
+
+
+def _patches_program(node: ast.AST) -> bool:
+    target = node.args[0] if isinstance(node, ast.Call) and node.args and _callee(node) == "patch" else None
+    return isinstance(target, ast.Constant) and str(target.value).startswith(("builtins.", "solution.", "__main__."))
