@@ -21,6 +21,8 @@ def message(role: str, content: str) -> Row:
 
 def _tool(name: str, arguments: Row) -> Row:
     properties = {key: {"type": "string", "description": key} for key in arguments}
+    # A null that the schema forbids counts as one that Arrow has added.
+    properties |= {key: properties[key] | {"nullable": True} for key, value in arguments.items() if value is None}
     parameters = {"type": "object", "properties": properties, "required": list(arguments)[:1]}
     return {"type": "function", "function": {"name": name, "description": "Does it.", "parameters": parameters}}
 

@@ -174,6 +174,8 @@ class AmbiguousDataIT {
         'rating':#                                             | grpo |
         'response':'Say #.','corrected_response':'It is 9#.'   | sft  | although column corrected_response differs
         'response':'Say #.','best_response':'It is 9#.'        | sft  | although column best_response differs
+        'accepted_answers':['Nine 9#','IX']                    | grpo | although column accepted_answers differs
+        'accepted_answers':['Nine 9#','IX']                    | sft  |
         'tolerance':0.05                                       | grpo | no reward reads column tolerance
         'response':'No idea.'                                  | sft  | replies that lack the right answer
         'response':'There are 1#1.'                            | sft  | replies that lack the right answer
@@ -328,6 +330,8 @@ class AmbiguousDataIT {
         assertThat(data.refusals()).singleElement().asString().contains("column usage", "a column named split");
         data.shown(rows("c.jsonl", "{'question':'Add #.','answer':'#','is_test':<true|false>}"), "sft", byDefault);
         assertThat(data.refusals()).singleElement().asString().contains("column is_test");
+        data.shown(rows("d.jsonl", "{'question':'Add #.','answer':'#','is_test':<true|null>}"), "sft", byDefault);
+        assertThat(data.refusals()).singleElement().asString().contains("column is_test", "true and none");
     }
 
     @Test

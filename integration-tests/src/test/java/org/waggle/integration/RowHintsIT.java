@@ -315,12 +315,9 @@ class RowHintsIT {
         assertThat(shown(task, "sft")).contains("{\"a\": 1, \"d\": null}", "null arguments, such as 'd'");
         assertThat(shown(task, "sft", "task.preprocessing=trl")).contains("\"b\": null, \"c\": null");
         String unfilled = tools.replace(",'enum':null", "").replace("'c':null,", "");
-        assertThat(shown(
-                        file(
-                                "b.jsonl",
-                                unfilled + CHAT.replace("'content':'No'", call).substring(1)),
-                        "sft"))
-                .contains("{\"a\": 1, \"b\": null, \"d\": null}");
+        String other =
+                file("b.jsonl", unfilled + CHAT.replace("'content':'No'", call).substring(1));
+        assertThat(shown(other, "sft")).contains("{\"a\": 1, \"d\": null}");
     }
 
     @Test

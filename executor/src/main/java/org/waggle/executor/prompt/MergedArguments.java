@@ -3,7 +3,6 @@ package org.waggle.executor.prompt;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Set;
-import java.util.function.Predicate;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.storage.Json;
 import org.waggle.executor.text.toolcall.ArgumentTypes;
@@ -19,8 +18,8 @@ final class MergedArguments {
     private MergedArguments() {}
 
     /**
-     * Removes, in place, the nulls in the parameters' schemas, and the null arguments that belong to other calls. The
-     * other arguments get the types of their parameters.
+     * Removes, in place, the nulls in the parameters' schemas, and the null arguments that they do not allow. The other
+     * arguments get the types of their parameters.
      */
     static void separate(ObjectNode chat) {
         if (chat.path(Chats.TOOLS).isEmpty()) {
@@ -37,16 +36,14 @@ final class MergedArguments {
             JsonNode function = Chats.function(tool);
             JsonNode parameters = function.path("parameters");
             if (parameters.path("properties") instanceof ObjectNode properties) {
-                // Unless Arrow has filled the schema too, a null for one of its parameters may be the user's own.
-                boolean isFilled = removeNulls(properties);
-                Predicate<String> isForeign = name -> isFilled ? !takesNull(parameters, name) : !properties.has(name);
+                removeNulls(properties);
                 for (ObjectNode call : OpenAiToolCalls.functions(chat)) {
                     if (call.path(OpenAiToolCalls.NAME).equals(function.path(OpenAiToolCalls.NAME))
                             && call.path(OpenAiToolCalls.ARGUMENTS) instanceof ObjectNode arguments) {
                         arguments
                                 .properties()
-                                .removeIf(
-                                        argument -> argument.getValue().isNull() && isForeign.test(argument.getKey()));
+                                .removeIf(argument ->
+                                        argument.getValue().isNull() && !takesNull(parameters, argument.getKey()));
                         new ArgumentTypes(chat.path(Chats.TOOLS))
                                 .restore(function.path(OpenAiToolCalls.NAME).asText(), arguments);
                     }
@@ -55,14 +52,11 @@ final class MergedArguments {
         }
     }
 
-    /** Returns whether there was a null to remove. */
-    private static boolean removeNulls(JsonNode schema) {
-        boolean isChanged = schema instanceof ObjectNode keys
-                && keys.properties().removeIf(key -> key.getValue().isNull() && !VALUES.contains(key.getKey()));
-        for (JsonNode part : schema) {
-            isChanged |= removeNulls(part);
+    private static void removeNulls(JsonNode schema) {
+        if (schema instanceof ObjectNode keys) {
+            keys.properties().removeIf(key -> key.getValue().isNull() && !VALUES.contains(key.getKey()));
         }
-        return isChanged;
+        schema.forEach(MergedArguments::removeNulls);
     }
 
     /** A schema can allow null in many ways, each of which spells the word. */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.Serializable;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.waggle.common.data.Records;
 import org.waggle.driver.dataset.schema.Quote;
 import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.executor.prompt.task.DataFormat;
@@ -114,6 +115,12 @@ record ColumnContent(
                 weights + later.weights,
                 first,
                 varies() ? other : differing);
+    }
+
+    /** A mark or a weight that only some of the table's rows have tells those from the others. */
+    ColumnContent among(long allRows) {
+        boolean isMark = verdicts == rows || splits == rows || weights == rows;
+        return isMark && !varies() && rows < allRows ? Records.with(this, "other", "none") : this;
     }
 
     boolean varies() {

@@ -187,6 +187,13 @@ public record ColumnName(List<String> words) {
         return hasAny(TRUTHS) && isReply();
     }
 
+    /** Whether it is named like further right answers, as {@code accepted_answers} is. */
+    boolean isAlternative() {
+        return ANSWERS.contains(last())
+                && words.subList(0, words.size() - 1).stream()
+                        .allMatch(Set.of("accepted", "alternative", "other", "possible")::contains);
+    }
+
     boolean isExplanation() {
         return EXPLANATIONS.contains(last());
     }

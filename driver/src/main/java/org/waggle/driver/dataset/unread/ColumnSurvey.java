@@ -144,6 +144,8 @@ public final class ColumnSurvey implements Serializable {
 
     /** Returns the content at each path, in order of first appearance. */
     Map<String, ColumnContent> contents() {
-        return contents;
+        Map<String, ColumnContent> all = new LinkedHashMap<>(contents);
+        all.replaceAll((path, content) -> content.among(rows));
+        return all;
     }
 }

@@ -171,9 +171,10 @@ public record UnreadColumns(
         String answer = imitates ? imitated() : settings.columns().getOrDefault(RowTask.ANSWER, "");
         ColumnName name = ColumnName.of(answer);
         return survey.contents().entrySet().stream()
-                .filter(any -> !answer.isEmpty() && !name.isTruth() && !name.isSolution() && !settings.hasPreferences())
-                .filter(column -> ColumnName.of(column.getKey()).isTruth()
+                .filter(column -> !answer.isEmpty()
+                        && !settings.hasPreferences()
                         && !column.getKey().contains("."))
+                .filter(column -> rivals(ColumnName.of(column.getKey()), name))
                 .filter(column -> column.getValue().marks() > 0 && !isRead(column.getKey()))
                 .findFirst()
                 .map(column -> WarningKind.AMBIGUOUS_COLUMN.of(
@@ -183,6 +184,18 @@ public record UnreadColumns(
                                         Quote.of(column.getKey()),
                                         Quote.rows(column.getValue().marks()),
                                         roles())));
+    }
+
+    /**
+     * One accepted answer is enough to imitate, but a reward must pay for all. Beside a truth, {@code answer} is a
+     * reply.
+     */
+    private boolean rivals(ColumnName other, ColumnName answer) {
+        boolean isTrusted = answer.isTruth() || answer.isSolution();
+        return (other.isTruth() && !isTrusted)
+                || (other.isAlternative()
+                        && !isSupervised
+                        && (!isTrusted || other.words().size() > 1));
     }
 
     /** A verdict is about the ground truth, unless the table has a reply that it could judge. */
