@@ -81,6 +81,8 @@ def test_a_dataset_dict_is_trained_and_held_out_by_its_splits(spark, tmp_path, c
     assert "1 to train on, 1 held out" in out
     with pytest.raises(waggle.Error, match="must have the split train"):
         waggle.Sft(MODEL).fit(DatasetDict(test=table["test"]))
+    with pytest.raises(waggle.Error, match="whether to train on the split synthetic beside train"):
+        waggle.Sft(MODEL).fit(DatasetDict(train=table["train"], synthetic=table["test"]))
 
 
 def test_splits_are_chosen_as_in_a_folder(spark):

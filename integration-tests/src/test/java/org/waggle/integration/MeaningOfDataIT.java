@@ -47,6 +47,14 @@ class MeaningOfDataIT {
     }
 
     @Test
+    void numbersOfChoicesWithoutTheFirstOrLastStopTheRun() throws IOException {
+        String row = "{'question':'Which?','choices':['a','b','none'],'answer':%d}";
+        String task = data.file("a.jsonl", row.formatted(1), row.formatted(2));
+
+        assertThatThrownBy(() -> data.shown(task, "sft")).hasMessageContaining("counts its 3 choices from 0 or from 1");
+    }
+
+    @Test
     void oneRowAmongManyIsEnoughToFindWhatTheTemplateOmits() throws IOException {
         String row = "{'messages':[{'role':'user','content':'Q%d'},{'role':'assistant','content':'A'%s}]}";
         String task = data.file(

@@ -38,7 +38,7 @@ public record ValidationRecipe(
         @Default("0.5")
         @Doc(
                 "Stops a rewarded phase before its first update, and an evaluation outside a run, if more than this share of the"
-                        + " completions is cut off inside their reasoning, or without an answer and without a score. If max-tokens is stated, the default is 1, which never stops.")
+                        + " completions is cut off inside their reasoning, or before an answer that a reward could judge. If max-tokens is stated, the default is 1, which never stops.")
         double maxCutReasoning)
         implements Serializable {
 

@@ -1,10 +1,12 @@
 package org.waggle.executor.score;
 
 import java.io.Serializable;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalDouble;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.data.StopReason;
@@ -25,36 +27,42 @@ public record CutAnswers(int cut, int all) implements Serializable {
     /** The count of no completions. */
     public static final CutAnswers NONE = new CutAnswers(0, 0);
 
-    /** Returns the channels that may judge an answer, which are all but those that measure the length. */
-    public static List<String> judges(Map<String, Reward> rewards) {
-        return rewards.entrySet().stream()
-                .filter(channel -> !(channel.getValue() instanceof Finished || channel.getValue() instanceof Length))
-                .map(Map.Entry::getKey)
-                .toList();
+    /**
+     * Returns, for each channel that judges more than the length, the score up to which a completion is not paid for an
+     * answer. That of a reward model is infinite, since it scores a fragment like any reply.
+     */
+    public static Map<String, Double> unpaid(Map<String, Reward> rewards) {
+        Map<String, Double> unpaid = new HashMap<>();
+        rewards.forEach((name, reward) -> {
+            if (!(reward instanceof Finished || reward instanceof Length)) {
+                unpaid.put(name, reward.kind().isScore() ? Double.POSITIVE_INFINITY : 0);
+            }
+        });
+        return unpaid;
     }
 
     /**
      * Counts the completions of a group.
      *
-     * @param judges what {@link #judges} returns. Without any, whatever follows the reasoning is an answer.
+     * @param unpaid what {@link #unpaid} returns. Without any channel, whatever follows the reasoning is an answer.
      */
-    public static CutAnswers of(ScoredGroup scored, List<String> judges) {
+    public static CutAnswers of(ScoredGroup scored, Map<String, Double> unpaid) {
         List<Completion> completions = scored.group().completions();
         long cut = IntStream.range(0, completions.size())
                 .filter(place -> completions.get(place).stop() == StopReason.LENGTH)
                 .filter(place -> completions.get(place).endsInReasoning()
-                        || (isUnpaid(scored, place, judges) && statesNoAnswer(completions.get(place))))
+                        || (isUnpaid(scored, place, unpaid) && statesNoAnswer(completions.get(place))))
                 .count();
         return new CutAnswers((int) cut, completions.size());
     }
 
-    private static boolean isUnpaid(ScoredGroup scored, int place, List<String> judges) {
-        return scored.channels().entrySet().stream()
-                .filter(channel -> judges.contains(channel.getKey()))
-                .mapToDouble(channel -> channel.getValue().values()[place])
-                .filter(score -> !Double.isNaN(score))
-                .max()
-                .equals(OptionalDouble.of(0));
+    private static boolean isUnpaid(ScoredGroup scored, int place, Map<String, Double> unpaid) {
+        List<Double> excesses = unpaid.entrySet().stream()
+                .flatMap(channel -> Stream.ofNullable(scored.channels().get(channel.getKey()))
+                        .map(scores -> scores.values()[place] - channel.getValue()))
+                .filter(excess -> !excess.isNaN())
+                .toList();
+        return !excesses.isEmpty() && Collections.max(excesses) <= 0;
     }
 
     /** An episode also counts as cut off when it runs out of turns, which more tokens would not change. */

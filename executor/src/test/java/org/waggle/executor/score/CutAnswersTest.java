@@ -23,6 +23,8 @@ class CutAnswersTest {
         First we add 1 and | LENGTH | check | 0 | 1
         First we add 1 and | LENGTH | other | 0 | 0
         First we add 1 and | END_OF_SEQUENCE | check | 0 | 0
+        First we add 1 and | LENGTH | check | -1 | 1
+        First we add 1 and | LENGTH | learned | 3 | 1
         print(2) This program adds | LENGTH | check | 1 | 0
         So \\boxed{3}. Next question: what | LENGTH | check | 0 | 0
         <think>First we add 1 and | LENGTH | other | 0 | 1
@@ -34,12 +36,13 @@ class CutAnswersTest {
         Completion ended = new Completion(0, whole.tokens(), text, whole.trace(), stop, whole.origin(), whole.extra());
         ScoredGroup scored = ScoredGroup.uncomposed(group.with(List.of(ended)), Map.of(channel, Scores.of(score)));
 
-        assertThat(CutAnswers.of(scored, List.of("check"))).isEqualTo(new CutAnswers(cut, 1));
+        assertThat(CutAnswers.of(scored, Map.of("check", 0.0, "learned", Double.POSITIVE_INFINITY)))
+                .isEqualTo(new CutAnswers(cut, 1));
     }
 
     @Test
     void aRewardOfTheLengthJudgesNoAnswer() {
-        assertThat(CutAnswers.judges(Map.of("end", new Finished(), "sum", new MathAnswer(UnfinishedReasoning.ZERO))))
-                .containsExactly("sum");
+        assertThat(CutAnswers.unpaid(Map.of("end", new Finished(), "sum", new MathAnswer(UnfinishedReasoning.ZERO))))
+                .isEqualTo(Map.of("sum", 0.0));
     }
 }

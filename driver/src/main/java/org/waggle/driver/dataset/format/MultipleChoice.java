@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.waggle.common.failure.RunException;
 import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.executor.prompt.task.RowTask;
 
@@ -73,6 +74,14 @@ record MultipleChoice() implements DatasetFormat {
             if (count > 1 && roles.schema().spans(answer, first, first + count - 1)) {
                 roles.columns().put(AnswerChoices.NUMBERED_FROM + first, answer);
             }
+        }
+        // Otherwise a class label counts from 0, and columns such as option1 from 1.
+        boolean hasConvention = answer.equalsIgnoreCase(RowTask.LABEL)
+                || choices.values().stream().anyMatch(column -> column.endsWith("1"));
+        if (count > 2 && !hasConvention && roles.schema().spans(answer, 1, count - 1)) {
+            throw RunException.input(
+                    "Cannot infer whether column '%1$s' counts its %2$d choices from 0 or from 1: it has neither 0 nor %2$d (set task.columns, with the role %3$s0 or %3$s1 for that column)",
+                    answer, count, AnswerChoices.NUMBERED_FROM);
         }
     }
 

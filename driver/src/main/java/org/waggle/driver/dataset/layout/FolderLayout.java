@@ -36,11 +36,14 @@ public record FolderLayout(DataFormat format, List<Config> declared) {
      */
     private static final List<String> VARIANTS = List.of("", "_prefs", "_sft");
 
+    /** The names of published splits that are no further training data. */
+    static final String SIDE_NAMES = "train_(sft|prefs|gen)|unsupervised|unlabell?ed|prompt";
+
     /**
      * Further splits that Hub datasets publish: for another stage of training, without labels, or hh-rlhf's attacks.
      */
-    private static final Pattern SIDE_SPLIT = Pattern.compile(
-            "(?s)(.*/)?((train_(sft|prefs|gen)|unsupervised|unlabell?ed|prompt)(/data)?-[0-9]{5}-of-|red-team-attempts/).*");
+    private static final Pattern SIDE_SPLIT =
+            Pattern.compile("(?s)(.*/)?((" + SIDE_NAMES + ")(/data)?-[0-9]{5}-of-|red-team-attempts/).*");
 
     /** Returns the files in the same order, each marked as trained on, held out or skipped. */
     public List<DataFile> assign(List<DataFile> files) {

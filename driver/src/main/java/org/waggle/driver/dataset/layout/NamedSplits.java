@@ -3,13 +3,28 @@ package org.waggle.driver.dataset.layout;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.waggle.common.failure.RunException;
 import org.waggle.driver.dataset.layout.DataFile.Use;
 
 /** Chooses among the splits of a Python DatasetDict, as {@link FolderLayout} does among those of a folder. */
 public record NamedSplits(List<String> names) {
-    /** Returns the splits to train on, in the given order. */
+    /**
+     * Returns the splits to train on, in the given order.
+     *
+     * @throws RunException if another split may have rows to train on
+     */
     public List<String> train() {
-        return with(Use.TRAIN);
+        List<String> train = with(Use.TRAIN);
+        for (String name : names) {
+            boolean isKnown =
+                    train.contains(name) || new SplitName(name).isHeldOut() || name.matches(FolderLayout.SIDE_NAMES);
+            if (!train.isEmpty() && !isKnown) {
+                throw RunException.input(
+                        "Cannot infer whether to train on the split %s beside %s (join them with datasets.concatenate_datasets, or remove one)",
+                        name, train.get(0));
+            }
+        }
+        return train;
     }
 
     /** Returns the splits to hold out, in the given order. */

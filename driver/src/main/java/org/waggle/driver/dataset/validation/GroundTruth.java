@@ -82,7 +82,7 @@ record GroundTruth(RowTask settings, Problem problem) {
         List<String> values = AcceptedAnswers.listed(problem.answer()).stream()
                 .filter(isValue)
                 .toList();
-        if (values.stream().skip(1).anyMatch(value -> !MathAnswer.areEqual(values.get(0), value))) {
+        if (values.stream().skip(1).anyMatch(value -> !MathAnswer.areEqual(values.get(0), value, problem))) {
             throw new MissingRole(
                     "column '%s' lists different values, and the reward %s would accept any one of them (if that is"
                             + " right, use %s; to require all, join them with SQL, as in array_join(%s, ', '))",

@@ -45,9 +45,9 @@ public final class Review {
         List<Sample> shown = extremes(scored);
         context.describe(step.stage("score"));
         Map<Sample, ScoredExample> examples = new HashMap<>();
-        List<String> judges =
-                CutAnswers.judges(context.recipe().of(step.phase()).rewards());
-        List<Found> found = collect(scored, shown, judges);
+        Map<String, Double> unpaid =
+                CutAnswers.unpaid(context.recipe().of(step.phase()).rewards());
+        List<Found> found = collect(scored, shown, unpaid);
         found.forEach(group -> examples.putAll(group.examples()));
         requireRoom(context, step.phase(), found.stream().map(Found::cut).reduce(CutAnswers.NONE, CutAnswers::plus));
         return lines(
@@ -76,22 +76,22 @@ public final class Review {
         return ranked.size() < 2 ? ranked : List.of(ranked.get(0), ranked.get(ranked.size() - 1));
     }
 
-    private static List<Found> collect(Scored scored, List<Sample> shown, List<String> judges) {
+    private static List<Found> collect(Scored scored, List<Sample> shown, Map<String, Double> unpaid) {
         JavaRDD<Found> found = scored.batches()
                 .flatMap(batch -> ScoredGroupCodec.decode(batch).stream()
-                        .map(group -> examine(group, shown, judges))
+                        .map(group -> examine(group, shown, unpaid))
                         .iterator());
         return Transfers.collectSorted(found, Comparator.comparing(Found::group));
     }
 
-    private static Found examine(ScoredGroup scored, List<Sample> shown, List<String> judges) {
+    private static Found examine(ScoredGroup scored, List<Sample> shown, Map<String, Double> unpaid) {
         GroupId id = scored.group().id();
         Map<Sample, ScoredExample> examples = new HashMap<>();
         shown.stream()
                 .filter(sample -> sample.group().equals(id))
                 .forEach(sample -> examples.put(
                         sample, ScoredExample.of(scored, scored.group().place(sample.sample()))));
-        return new Found(id, examples, CutAnswers.of(scored, judges));
+        return new Found(id, examples, CutAnswers.of(scored, unpaid));
     }
 
     private static List<String> lines(Step step, List<ScoredExample> examples) {

@@ -98,7 +98,7 @@ public record Numeric(
 
     private static List<BigDecimal> groundTruths(Problem problem) {
         return AcceptedAnswers.of(problem.answer()).stream()
-                .flatMap(answer -> FinalAnswer.readingsOfGroundTruth(answer).stream()
+                .flatMap(answer -> FinalAnswer.readingsOfGroundTruth(answer, problem).stream()
                         .map(read -> parse(read)
                                 .orElseThrow(() -> RunException.input(
                                         "Invalid answer: '%s'%s (must be a decimal number: the reward numeric compares numbers)",
@@ -109,7 +109,7 @@ public record Numeric(
     @Override
     public double verify(Problem problem, Completion completion) {
         List<BigDecimal> answers = groundTruths(problem);
-        return FinalAnswer.readings(FinalAnswer.of(completion)).stream()
+        return FinalAnswer.readings(FinalAnswer.of(completion), problem).stream()
                 .flatMap(text -> parse(reading == Reading.WHOLE ? text : last(text)).stream())
                 .flatMapToDouble(guess -> answers.stream().mapToDouble(answer -> score(guess, answer)))
                 .max()

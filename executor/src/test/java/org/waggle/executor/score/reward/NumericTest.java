@@ -125,6 +125,17 @@ class NumericTest {
         assertThat(score(exact, "3.3000000001", "3.3")).isZero();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "Convert 3.475 km to m., 3475, 3.475, 0",
+        "Convert 2500 m to km., 2.500, 2500, 0",
+        "Wie viele?, 3475, 3.475, 1"
+    })
+    void theQuestionsOwnNumberIsNotReadAsItsConversion(String question, String answer, String text, int expected) {
+        assertThat(STRICT.score(new Problem("p", question, answer, Map.of()), Examples.completion(0, text)))
+                .isEqualTo(expected);
+    }
+
     @Test
     void numbersAreNotRounded() {
         Numeric exact = new Numeric(0, false, Numeric.Reading.WHOLE, UnfinishedReasoning.ZERO);

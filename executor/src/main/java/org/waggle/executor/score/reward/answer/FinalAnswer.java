@@ -5,6 +5,7 @@ import java.math.MathContext;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.waggle.common.data.Completion;
+import org.waggle.common.data.Problem;
 import org.waggle.common.data.Reasoning;
 import org.waggle.common.data.StopReason;
 
@@ -60,22 +61,26 @@ public final class FinalAnswer {
     }
 
     /** Returns a normalized answer, followed by its other reading if it has a number such as {@code 70.000}. */
-    public static List<String> readings(String answer) {
-        return WrittenNumbers.readings(answer, WrittenNumbers.POINTED);
+    public static List<String> readings(String answer, Problem problem) {
+        return WrittenNumbers.readings(answer, WrittenNumbers.POINTED, question(problem));
     }
 
     /**
      * As {@link #readings}, for a ground truth. Its {@code 1.125} is a decimal, but its {@code 1.200} need not be. A
      * computed {@code 3.3000000000000003} is also {@code 3.3}.
      */
-    public static List<String> readingsOfGroundTruth(String groundTruth) {
+    public static List<String> readingsOfGroundTruth(String groundTruth, Problem problem) {
         String answer = normalized(ofGroundTruth(groundTruth));
         if (DOUBLE.matcher(answer).matches() && new BigDecimal(answer).precision() > RELIABLE.getPrecision() + 1) {
             return List.of(
                     answer,
                     new BigDecimal(answer).round(RELIABLE).stripTrailingZeros().toPlainString());
         }
-        return WrittenNumbers.readings(answer, WrittenNumbers.POINTED_AND_ROUND);
+        return WrittenNumbers.readings(answer, WrittenNumbers.POINTED_AND_ROUND, question(problem));
+    }
+
+    private static String question(Problem problem) {
+        return problem.prompt() + problem.chat().json();
     }
 
     private static String end(String text) {

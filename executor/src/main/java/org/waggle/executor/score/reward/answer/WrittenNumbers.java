@@ -50,8 +50,17 @@ final class WrittenNumbers {
 
     private WrittenNumbers() {}
 
-    /** Returns a text, followed by its reading with thousands in place of decimals if that differs. */
-    static List<String> readings(String text, Pattern pointed) {
+    /**
+     * Returns a text, followed by its reading with thousands in place of decimals if that differs. A question that has
+     * the number in either form may ask to convert it, so there the point is a decimal one.
+     */
+    static List<String> readings(String text, Pattern pointed, String question) {
+        for (Matcher number = pointed.matcher(text); number.find(); ) {
+            if (question.contains(number.group(2) + "." + number.group(3))
+                    || question.contains(number.group(2) + number.group(3))) {
+                return List.of(text);
+            }
+        }
         return Stream.of(text, pointed.matcher(text).replaceAll("$1$2$3"))
                 .distinct()
                 .toList();

@@ -32,17 +32,17 @@ public record MathAnswer(
 
     @Override
     public double verify(Problem problem, Completion completion) {
-        List<String> answers = FinalAnswer.readings(FinalAnswer.of(completion));
+        List<String> answers = FinalAnswer.readings(FinalAnswer.of(completion), problem);
         boolean isRight = AcceptedAnswers.of(problem.answerFor("math")).stream()
-                .flatMap(accepted -> FinalAnswer.readingsOfGroundTruth(accepted).stream())
+                .flatMap(accepted -> FinalAnswer.readingsOfGroundTruth(accepted, problem).stream())
                 .anyMatch(reference -> answers.stream().anyMatch(answer -> matches(reference, answer)));
         return isRight ? 1 : 0;
     }
 
     /** Returns whether two ground truths are the same value, such as {@code 1/2} and {@code 0.5}. */
-    public static boolean areEqual(String one, String other) {
-        return FinalAnswer.readingsOfGroundTruth(one).stream()
-                .anyMatch(reference -> FinalAnswer.readingsOfGroundTruth(other).stream()
+    public static boolean areEqual(String one, String other, Problem problem) {
+        return FinalAnswer.readingsOfGroundTruth(one, problem).stream()
+                .anyMatch(reference -> FinalAnswer.readingsOfGroundTruth(other, problem).stream()
                         .anyMatch(answer -> matches(reference, answer)));
     }
 
