@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.MatchResult;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Default;
@@ -20,6 +19,7 @@ import org.waggle.executor.score.reward.answer.AcceptedAnswers;
 import org.waggle.executor.score.reward.answer.Exclusions;
 import org.waggle.executor.score.reward.answer.FinalAnswer;
 import org.waggle.executor.score.reward.answer.StatedAnswer;
+import org.waggle.executor.score.reward.math.MathAnswer;
 
 /**
  * Compares the completion with the ground truth as numbers. Scores 1 within the tolerance, else 0 or, with partial
@@ -45,7 +45,7 @@ public record Numeric(
 
         @Default("last")
         @Doc(
-                "Answer extraction: whole requires the completion to be a single number; last uses the last number of the answer that it states, or else of its whole text.")
+                "Answer extraction: whole requires the completion to be a single number; last uses the number that it states as its answer, or else its last number.")
         Reading reading,
 
         @Default("zero") @Doc(UnfinishedReasoning.DOC) UnfinishedReasoning unfinishedReasoning)
@@ -70,14 +70,13 @@ public record Numeric(
     private static final Pattern BEFORE_CURRENCY = Pattern.compile("(?<![\\p{L}\\p{N})%])-([$€£¥₹])(?=[0-9.])");
 
     /** What precedes a number that is offered beside another. In {@code 1/2 or 0.5}, it is only restated. */
-    private static final Pattern ALTERNATIVE =
-            Pattern.compile("(?i)(?<![/0-9.])[0-9][0-9.]*[}$]*,? or [$€£¥₹]?(?:\\\\boxed\\{)?\\z");
+    private static final Pattern ALTERNATIVE = Pattern.compile("(?i)(?<![/0-9.])[0-9][0-9.]*,? or [$€£¥₹]?\\z");
 
-    /** What follows a box that is offered beside another number. */
-    private static final Pattern HEDGE = Pattern.compile("(?i)\\$?,? or [$€£¥₹]?-?[0-9]");
+    /** LaTeX's separators of thousands. */
+    private static final Pattern LATEX_COMMA = Pattern.compile("(?<=[0-9])(?:\\{,}|,\\\\!|\\\\,)(?=[0-9]{3})");
 
-    /** What begins the reason for a stated answer, as in {@code The answer is 12, since 3 x 4}. */
-    private static final Pattern REMARK = Pattern.compile("(?i)[,;] (?!or\\b)\\pL| \\(| (?:since|because|which)\\b");
+    /** The numbers of a statement that are tried, since each try parses the reply. */
+    private static final int MAX_STATED = 8;
 
     /** The number of characters in which {@link #ALTERNATIVE} is sought. */
     private static final int BEFORE = 40;
@@ -125,15 +124,30 @@ public record Numeric(
         return partialCredit ? 1 - Math.min(distance, 1) / 2 - Math.min(distance / (size + 1e-6), 1) / 2 : 0;
     }
 
+    /** Returns the number that a text states as its answer, as {@code math} reads it, or else its last number. */
     private static String last(String text) {
-        String pointed = DECIMAL_COMMA.matcher(text).replaceAll("$1.");
+        String pointed =
+                DECIMAL_COMMA.matcher(LATEX_COMMA.matcher(text).replaceAll("")).replaceAll("$1.");
         String signed = BEFORE_CURRENCY.matcher(pointed).replaceAll("$1-");
-        return StatedAnswer.last(signed)
-                .filter(statement -> !HEDGE.matcher(signed)
-                        .region(statement.end(), signed.length())
-                        .lookingAt())
-                .flatMap(statement -> lastNumber(signed, statement.start(), beforeRemark(signed, statement)))
-                .or(() -> lastNumber(signed, 0, signed.length()))
+        List<String> stated = StatedAnswer.last(signed).stream()
+                .flatMap(span ->
+                        NUMBER.matcher(signed).region(span.start(), span.end()).results())
+                .flatMap(number -> parse(number.group()).stream())
+                .map(BigDecimal::toPlainString)
+                .limit(MAX_STATED)
+                .toList();
+        return stated.isEmpty()
+                ? lastNumber(signed)
+                : stated.stream()
+                        .filter(number -> MathAnswer.matches(number, signed))
+                        .findFirst()
+                        .orElse("");
+    }
+
+    private static String lastNumber(String signed) {
+        return NUMBER.matcher(signed)
+                .results()
+                .reduce((earlier, later) -> later)
                 .filter(number -> !isDivisor(signed, number.start()))
                 .filter(number -> !isExcluded(signed, number))
                 .filter(number -> !ALTERNATIVE
@@ -141,15 +155,6 @@ public record Numeric(
                         .find())
                 .map(MatchResult::group)
                 .orElse("");
-    }
-
-    private static int beforeRemark(String text, StatedAnswer.Span statement) {
-        Matcher remark = REMARK.matcher(text).region(statement.start(), statement.end());
-        return remark.find() ? remark.start() : statement.end();
-    }
-
-    private static Optional<MatchResult> lastNumber(String text, int start, int end) {
-        return NUMBER.matcher(text).region(start, end).results().reduce((earlier, later) -> later);
     }
 
     private static boolean isExcluded(String text, MatchResult number) {

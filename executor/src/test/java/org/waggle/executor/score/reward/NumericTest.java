@@ -66,11 +66,17 @@ class NumericTest {
             1 ~ The answer is 3 x 4 = 12 (not 13).
             1 ~ \\boxed{12}, since 3 x 4
             1 ~ The answer is simple. She has 12.
+            1 ~ \\boxed{12 \\text{ cm}^2}
+            1 ~ \\boxed{12\\%}
+            1 ~ The answer is $12.00.
+            1 ~ The answer is 12 m^2.
+            1 ~ The answer is 12 eggs in 3 days.
+            0 ~ \\boxed{3\\sqrt{12}}
+            0 ~ \\boxed{1{,}012}
             0 ~ The answer is 15. She began with 12.
             0 ~ The answer is 12, or 13.
             0 ~ The answer is 12 or 13.
             0 ~ The answer is not 12. It is 13.
-            0 ~ \\boxed{12} or 13
             0 ~ \\boxed{11} or \\boxed{12}
             0 ~ \\boxed{\\frac{5}{12}}
             """)

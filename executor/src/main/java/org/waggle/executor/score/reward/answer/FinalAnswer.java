@@ -79,7 +79,8 @@ public final class FinalAnswer {
         return WrittenNumbers.readings(answer, WrittenNumbers.POINTED_AND_ROUND, question(problem));
     }
 
-    private static String question(Problem problem) {
+    /** Returns the text of a problem's prompt or conversation. */
+    public static String question(Problem problem) {
         return problem.prompt() + problem.chat().json();
     }
 

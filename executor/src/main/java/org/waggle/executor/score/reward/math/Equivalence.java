@@ -86,7 +86,7 @@ final class Equivalence {
         return expression instanceof Relation relation && relation.isEquation();
     }
 
-    private static boolean equal(MathExpression left, MathExpression right) {
+    static boolean equal(MathExpression left, MathExpression right) {
         if (left.equals(right)) {
             return true;
         }
@@ -164,7 +164,7 @@ final class Equivalence {
                 && (items.items().stream().allMatch(item -> equal(item, value)) || Notations.isDecimal(items, value));
     }
 
-    private static boolean sameOrder(List<MathExpression> left, List<MathExpression> right) {
+    static boolean sameOrder(List<MathExpression> left, List<MathExpression> right) {
         return pairwise(left, right, Equivalence::equal);
     }
 

@@ -35,7 +35,9 @@ public record MathAnswer(
         List<String> answers = FinalAnswer.readings(FinalAnswer.of(completion), problem);
         boolean isRight = AcceptedAnswers.of(problem.answerFor("math")).stream()
                 .flatMap(accepted -> FinalAnswer.readingsOfGroundTruth(accepted, problem).stream())
-                .anyMatch(reference -> answers.stream().anyMatch(answer -> matches(reference, answer)));
+                .anyMatch(reference -> answers.stream()
+                        .anyMatch(answer -> matches(reference, answer)
+                                && Sequences.agree(reference, answer, FinalAnswer.question(problem))));
         return isRight ? 1 : 0;
     }
 
@@ -46,7 +48,8 @@ public record MathAnswer(
                         .anyMatch(answer -> matches(reference, answer)));
     }
 
-    private static boolean matches(String reference, String text) {
+    /** Returns whether a text's final answer equals a ground truth, both {@link FinalAnswer#normalized normalized}. */
+    public static boolean matches(String reference, String text) {
         String answer = ChoiceLetter.is(reference) ? ChoiceLetter.narrowed(text) : text;
         return isVerbatim(reference, answer)
                 || (!areTurned(reference, answer)

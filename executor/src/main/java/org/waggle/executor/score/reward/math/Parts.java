@@ -26,7 +26,7 @@ final class Parts {
     private static final Pattern END_OF_ITEM = Pattern.compile("^[*\"')]*\\s*(?:[.,;!?\\n]|and\\b|or\\b|$)");
 
     /** The first unit of a compound quantity such as {@code 3 hours 20 minutes}. */
-    private static final Pattern LARGER_UNIT = Pattern.compile(
+    static final Pattern LARGER_UNIT = Pattern.compile(
             "\\s*(?:years?|months?|weeks?|days?|hours?|hrs?|h|minutes?|mins?|feet|foot|ft|yards?|pounds?|lbs?"
                     + "|gallons?|kg|km|m)(?:,? and|,)?\\s+");
 
