@@ -55,6 +55,23 @@ class MeaningOfDataIT {
     }
 
     @Test
+    void noCopyOfAValidationOrTestQuestionIsTrainedOnWhateverItsMessagesRecord() throws IOException {
+        String row =
+                "{'messages':[{'role':'user','content':'%s','id':%d},{'role':'assistant','content':'A'}],'split':'%s'}";
+        String task = data.file(
+                "a.jsonl",
+                row.formatted("One", 1, "train"),
+                row.formatted("Two", 2, "train"),
+                row.formatted("Three", 3, "train"),
+                row.formatted("Four", 4, "train"),
+                row.formatted("One", 5, "validation"),
+                row.formatted("Two", 6, "test"));
+
+        assertThat(data.shown(task.replace(", held-out: 0", ""), "sft", "task.held-out=marked"))
+                .contains("2 to train on", "1 left out as test rows", "2 dropped as held out elsewhere");
+    }
+
+    @Test
     void oneRowAmongManyIsEnoughToFindWhatTheTemplateOmits() throws IOException {
         String row = "{'messages':[{'role':'user','content':'Q%d'},{'role':'assistant','content':'A'%s}]}";
         String task = data.file(

@@ -3,9 +3,11 @@ package org.waggle.remote;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Json;
 
 /**
@@ -19,10 +21,22 @@ public record ToolContent(JsonNode blocks, JsonNode structured) {
     private static final Comparator<JsonNode> BY_VALUE =
             (a, b) -> a.equals(b) || (a.isNumber() && b.isNumber() && a.doubleValue() == b.doubleValue()) ? 0 : 1;
 
-    /** Returns one line or more for each block, then the structured content as JSON unless the blocks repeat it. */
+    /**
+     * Returns one line or more for each block, then the structured content as JSON unless the blocks repeat it.
+     *
+     * @throws RunException if the result is nothing but media, which the policy would have to act without
+     */
     public String text() {
+        boolean isUnstructured = structured.isNull() || structured.isMissingNode();
+        if (isUnstructured
+                && !blocks.isEmpty()
+                && Json.elements(blocks).allMatch(block -> words(block).isEmpty())) {
+            throw RunException.input(
+                    "Cannot show a tool's result to the model: it has only content of the type %s (make the tool return text, or leave it out)",
+                    blocks.path(0).path("type").asText());
+        }
         List<String> texts = Json.elements(blocks).map(ToolContent::text).toList();
-        return structured.isNull() || structured.isMissingNode() || repeatsTheStructure(texts)
+        return isUnstructured || repeatsTheStructure(texts)
                 ? String.join("\n", texts)
                 : Stream.concat(texts.stream(), Stream.of(structured.toString()))
                         .collect(Collectors.joining("\n"));
@@ -49,13 +63,17 @@ public record ToolContent(JsonNode blocks, JsonNode structured) {
     }
 
     private static String text(JsonNode block) {
+        return words(block)
+                .orElseGet(() -> "[%s omitted]".formatted(block.path("type").asText()));
+    }
+
+    private static Optional<String> words(JsonNode block) {
         return Stream.of(
                         block.path("text"),
                         block.path("uri"),
                         block.path("resource").path("text"))
                 .filter(JsonNode::isTextual)
                 .map(JsonNode::asText)
-                .findFirst()
-                .orElseGet(() -> "[%s omitted]".formatted(block.path("type").asText()));
+                .findFirst();
     }
 }

@@ -5,7 +5,10 @@ import org.apache.spark.sql.Row;
 import org.waggle.driver.dataset.validation.RowStatus;
 import org.waggle.driver.dataset.validation.ValidatedRows;
 
-/** Finds the training rows whose question is held out. Rows must be sorted by question, with held-out rows first. */
+/**
+ * Finds the training rows whose question is held out, or left out for tests. Rows must be sorted by question, with
+ * held-out rows first.
+ */
 final class HeldOutOverlap {
     private byte[] heldOut = new byte[0];
 
@@ -13,7 +16,7 @@ final class HeldOutOverlap {
     RowStatus status(Row row) {
         RowStatus status = ValidatedRows.status(row);
         byte[] question = row.getAs(ValidatedRows.QUESTION);
-        if (status == RowStatus.HELD_OUT) {
+        if (status == RowStatus.HELD_OUT || status == RowStatus.TEST) {
             heldOut = question;
             return status;
         }

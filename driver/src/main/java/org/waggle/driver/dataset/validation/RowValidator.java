@@ -101,7 +101,9 @@ public record RowValidator(
             observers.schema().add(decoded);
             Optional<RowStatus> mark = split.marked(decoded, settings.heldOut());
             if (mark.isPresent() && !mark.get().isKept()) {
-                return () -> ValidatedRows.counted(mark.get());
+                Row leftOut =
+                        split.marks() == RowSplit.Marks.VALIDATION ? test(decoded) : ValidatedRows.counted(mark.get());
+                return () -> leftOut;
             }
             Row examined = validated(decoded, decoder.typed(row), mark.isPresent(), () -> location.of(row), observers);
             Future<Optional<String>> defect = filters.reasonToDrop(examined);
@@ -136,9 +138,32 @@ public record RowValidator(
         }
     }
 
+    /** A test row need not be valid. */
+    private Row test(JsonNode row) {
+        try {
+            return ValidatedRows.test(
+                    sortKey(
+                            row,
+                            identified(row, JsonNodeFactory.instance.objectNode())
+                                    .question()),
+                    buckets);
+        } catch (BadRow e) {
+            return ValidatedRows.counted(RowStatus.TEST);
+        }
+    }
+
     private Row validated(
             JsonNode row, ObjectNode typed, boolean isMarked, Supplier<String> location, Observers observers)
             throws BadRow {
+        Identified own = identified(row, typed);
+        boolean isHeldOut =
+                heldOut || isMarked || split.share(settings, own.problem(), own.question()) < split.cutoff();
+        return checked(row, own.problem(), own.question(), isHeldOut, location, observers);
+    }
+
+    private record Identified(Problem problem, Fingerprint question) {}
+
+    private Identified identified(JsonNode row, ObjectNode typed) throws BadRow {
         boolean opensEpisodes = required.consumers().openEpisodes();
         Problem problem = ValidatedRows.identified(read(row, typed));
         // Rows of token ids have no text to tell them apart.
@@ -151,8 +176,7 @@ public record RowValidator(
                     question.name() + problem.extra().getOrDefault(ReservedExtra.COLUMNS, row.toString()));
             problem = new Problem(question.name(), problem.prompt(), problem.chat(), problem.answer(), problem.extra());
         }
-        boolean isHeldOut = heldOut || isMarked || split.share(settings, problem, question) < split.cutoff();
-        return checked(row, problem, question, isHeldOut, location, observers);
+        return new Identified(problem, question);
     }
 
     private Row checked(

@@ -1,7 +1,10 @@
 package org.waggle.driver.dataset.validation;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.ByteBuffer;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
@@ -12,6 +15,7 @@ import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Chat;
 import org.waggle.common.data.Problem;
+import org.waggle.common.episode.Chats;
 import org.waggle.driver.dataset.format.Fingerprint;
 import org.waggle.driver.dataset.reader.RowLocation;
 import org.waggle.executor.text.tokenizer.ReservedExtra;
@@ -47,6 +51,17 @@ public final class ValidatedRows {
     private static final String CHAT = "chat";
     private static final String ANSWER = "answer";
     private static final String EXTRA = "extra";
+
+    /** The keys of a message that make up a question. */
+    private static final Set<String> SAID = Set.of(
+            Chats.ROLE,
+            Chats.CONTENT,
+            "name",
+            "tool_calls",
+            "function_call",
+            "function_calls",
+            "functions",
+            Chats.TOOLS);
 
     public static final StructType SCHEMA = new StructType()
             .add(STATUS, DataTypes.StringType)
@@ -100,6 +115,27 @@ public final class ValidatedRows {
         return dropped(status, "", null, 0);
     }
 
+    /** Returns a placeholder for a test row, which is only counted, but keeps its question out of training. */
+    static Row test(Fingerprint question, int buckets) {
+        return new GenericRowWithSchema(
+                new Object[] {
+                    RowStatus.TEST.name(),
+                    question.bucket(buckets),
+                    question.bits(),
+                    true,
+                    new byte[0],
+                    "",
+                    "",
+                    "",
+                    "",
+                    "",
+                    "",
+                    "",
+                    null
+                },
+                SCHEMA);
+    }
+
     /** Returns a placeholder for an invalid row, which carries only the reason. */
     static Row invalid(String reason) {
         return dropped(RowStatus.INVALID, reason, null, Integer.MAX_VALUE);
@@ -126,10 +162,28 @@ public final class ValidatedRows {
      * Returns the question's fingerprint. The same text about other images or another database is a different question.
      */
     public static Fingerprint question(Problem problem) {
-        Fingerprint words = Fingerprint.question(
-                problem.chat().isEmpty() ? problem.prompt() : problem.chat().json());
+        Fingerprint words =
+                Fingerprint.question(problem.chat().isEmpty() ? problem.prompt() : withoutRecords(problem.chat()));
         String subject = database(problem) + problem.extra().getOrDefault(ReservedExtra.IMAGES, "");
         return subject.isEmpty() ? words : Fingerprint.of(words.name() + subject);
+    }
+
+    /**
+     * The ids and times in a log's messages would tell equal conversations apart. Without any, the text is unchanged.
+     */
+    private static String withoutRecords(Chat chat) {
+        ObjectNode whole = Chats.tree(chat);
+        ObjectNode said = whole.deepCopy();
+        for (JsonNode message : said.path(Chats.MESSAGES)) {
+            if (message instanceof ObjectNode keys) {
+                keys.retain(SAID).path("tool_calls").forEach(call -> {
+                    if (call instanceof ObjectNode own) {
+                        own.remove(ID);
+                    }
+                });
+            }
+        }
+        return said.equals(whole) ? chat.json() : said.toString();
     }
 
     /**

@@ -135,7 +135,9 @@ class NumericTest {
     @CsvSource({
         "Convert 3.475 km to m., 3475, 3.475, 0",
         "Convert 2500 m to km., 2.500, 2500, 0",
-        "Wie viele?, 3475, 3.475, 1"
+        "Add 1.35 kg and 2.125 kg in g., 3475, 3.475, 0",
+        "'Convert 2,500 m.', 2.500, 2500, 0",
+        "Wie viele am 1.2.2020?, 3475, 3.475, 1"
     })
     void theQuestionsOwnNumberIsNotReadAsItsConversion(String question, String answer, String text, int expected) {
         assertThat(STRICT.score(new Problem("p", question, answer, Map.of()), Examples.completion(0, text)))

@@ -50,7 +50,8 @@ class McpOnServer {
                     .contains("\"required\":[\"text\"]");
             assertThat(call(episode, "echo", "{\"text\": \"é→😀\\n\", \"times\": 2}"))
                     .isEqualTo(Observation.result("echo", "é→😀\né→😀\n"));
-            assertThat(call(episode, "picture", "{}").content()).isEqualTo("[image omitted]");
+            assertThatThrownBy(() -> call(episode, "picture", "{}"))
+                    .hasMessageContaining("only content of the type image");
             assertThat(call(episode, "fail", "{}"))
                     .isEqualTo(Observation.error("fail", "Error: Error executing tool fail: no such row"));
             assertThat(call(episode, "echo", "{\"times\": null}").failed()).isTrue();

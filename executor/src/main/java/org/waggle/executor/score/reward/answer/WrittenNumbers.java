@@ -48,13 +48,21 @@ final class WrittenNumbers {
     /** Such a number with a trailing zero, which a decimal would not need. */
     static final Pattern POINTED_AND_ROUND = Pattern.compile("^()([1-9][0-9]{0,2})\\.([0-9]{2}0)$");
 
+    /** A point that cannot separate thousands, or a comma that seems to. */
+    private static final Pattern ENGLISH = Pattern.compile(
+            "(?:^|[^0-9.])[0-9]+(?:\\.(?:[0-9]{1,2}|[0-9]{4,})|,[0-9]{3})(?:[^0-9.]|\\.(?:[^0-9]|$)|$)");
+
     private WrittenNumbers() {}
 
     /**
      * Returns a text, followed by its reading with thousands in place of decimals if that differs. A question that has
-     * the number in either form may ask to convert it, so there the point is a decimal one.
+     * the number in either form may ask to convert it, so there the point is a decimal one, as in a question with
+     * English numbers.
      */
     static List<String> readings(String text, Pattern pointed, String question) {
+        if (ENGLISH.matcher(question).find()) {
+            return List.of(text);
+        }
         for (Matcher number = pointed.matcher(text); number.find(); ) {
             if (question.contains(number.group(2) + "." + number.group(3))
                     || question.contains(number.group(2) + number.group(3))) {
