@@ -283,7 +283,7 @@ def test_a_reward_keeps_state_if_it_changes_what_outlives_its_call():
 
     def pure(completions):
         scores = []
-        scores.append(len(completions))
+        scores.append(len(completions) + len(prices))
         return scores
 
     assert all(map(keeps_state, [counts, stores, Annealed(), lambda completions: seen.extend(completions)]))

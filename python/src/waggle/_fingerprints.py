@@ -90,10 +90,24 @@ def keeps_state(function: Any) -> bool:
     walk = _walked(function)
     codes = [value for value in walk.values() if isinstance(value, CodeType) and "init__" not in value.co_name]
     actions = {instruction.opname for code in codes for instruction in dis.get_instructions(code)}
-    names = {name for code in codes for name in code.co_names}
-    changes_items = "STORE_SUBSCR" in actions or not names.isdisjoint(_CHANGES)
+    changes_items = "STORE_SUBSCR" in actions or any(map(_calls_a_change, codes))
     has_collection = any(isinstance(value, MutableSequence | MutableMapping | MutableSet | Iterator) for value in walk.held)
     return bool(walk.assigned) or "STORE_ATTR" in actions or (changes_items and has_collection)
+
+
+def _calls_a_change(code: CodeType) -> bool:
+    """Returns whether code calls a method such as append, except on a collection that it has just made."""
+    pairs = list(itertools.pairwise(dis.get_instructions(code)))
+    made = {_variables(store)[0] for build, store in pairs if build.opname.startswith("BUILD_") and "STORE_FAST" in store.opname}
+    return any(
+        call.opcode in dis.hasname and call.argval in _CHANGES and _variables(owner)[-1] not in made for owner, call in pairs
+    )
+
+
+def _variables(instruction: dis.Instruction) -> tuple[Any, ...]:
+    """One instruction may store or load two local variables."""
+    value = instruction.argval if "_FAST" in instruction.opname else None
+    return value if isinstance(value, tuple) else (value,)
 
 
 def _is_empty_collection(value: Any) -> bool:

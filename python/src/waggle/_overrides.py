@@ -91,6 +91,7 @@ def _entries(reward: Any, environment: Environment, placement: Placement) -> tup
     is_open = placement.process == "auto" and not placement.prefers_script
     if is_open and (any(map(keeps_state, own)) or need_script(own, placement.environment)):
         placement = replace(placement, prefers_script=True)
+        print('note: rewards run in this script, because one may keep state (for a mere cache, set reward_process="executors")')
     if not environment.has_code:
         return channels(reward, placement.folder, placement), environment.environment
     code = Bundle()

@@ -159,7 +159,7 @@ class LabelledPhase(Method):
                 completions of an update on any cluster, in place of batch_size or problems.
             reward_weights: One weight per reward.
             reward_process: Where reward functions run: "script", "executors", or by default "auto", which
-                chooses the script only for those that cannot be sent.
+                chooses the script if one may keep state, and for those that cannot be sent.
             output_dir: The run folder; a number is appended if it already holds a run.
             inputCol: The prompt column; inferred by default.
             outputCol: The column that the fitted model adds.
@@ -309,7 +309,7 @@ class PairsPhase(Method):
                 completions of an update on any cluster, in place of batch_size or problems.
             reward_weights: One weight per reward.
             reward_process: Where reward functions run: "script", "executors", or by default "auto", which
-                chooses the script only for those that cannot be sent.
+                chooses the script if one may keep state, and for those that cannot be sent.
             output_dir: The run folder; a number is appended if it already holds a run.
             inputCol: The prompt column; inferred by default.
             outputCol: The column that the fitted model adds.
@@ -526,7 +526,7 @@ class RlPhase(Method):
                 completions of an update on any cluster, in place of batch_size or problems.
             reward_weights: One weight per reward.
             reward_process: Where reward functions run: "script", "executors", or by default "auto", which
-                chooses the script only for those that cannot be sent.
+                chooses the script if one may keep state, and for those that cannot be sent.
             output_dir: The run folder; a number is appended if it already holds a run.
             inputCol: The prompt column; inferred by default.
             outputCol: The column that the fitted model adds.
@@ -679,7 +679,7 @@ class SftPhase(Method):
                 completions of an update on any cluster, in place of batch_size or problems.
             reward_weights: One weight per reward.
             reward_process: Where reward functions run: "script", "executors", or by default "auto", which
-                chooses the script only for those that cannot be sent.
+                chooses the script if one may keep state, and for those that cannot be sent.
             output_dir: The run folder; a number is appended if it already holds a run.
             inputCol: The prompt column; inferred by default.
             outputCol: The column that the fitted model adds.

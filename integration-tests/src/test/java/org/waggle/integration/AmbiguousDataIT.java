@@ -176,6 +176,7 @@ class AmbiguousDataIT {
         'response':'Say #.','best_response':'It is 9#.'        | sft  | although column best_response differs
         'accepted_answers':['Nine 9#','IX']                    | grpo | although column accepted_answers differs
         'accepted_answers':['Nine 9#','IX']                    | sft  |
+        'proposed_solution':'I count 9# of them.'              | grpo | would not see column proposed_solution
         'tolerance':0.05                                       | grpo | no reward reads column tolerance
         'response':'No idea.'                                  | sft  | replies that lack the right answer
         'response':'There are 1#1.'                            | sft  | replies that lack the right answer

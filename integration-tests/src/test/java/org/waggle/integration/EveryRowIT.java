@@ -165,13 +165,19 @@ class EveryRowIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"", ", held-out: 0.9"})
-    void conversationsThatAllOpenAlikeAreSplitByRow(String keys) throws IOException {
+    void conversationsThatAllOpenAlikeAreSplitByWhatFollows(String keys) throws IOException {
         data.file("a.jsonl", turns(60, "Hi", false));
 
         data.shown("{path: '%s'%s}".formatted(folder.resolve("a.jsonl"), keys), "sft");
 
         assertThat(rows(Split.HELD_OUT)).isNotEmpty();
         assertThat(rows(Split.TRAIN)).isNotEmpty();
+        // Every conversation's first row is the shared opening, and the other two stay together.
+        assertThat(rows(Split.HELD_OUT).stream()
+                        .collect(Collectors.groupingBy(row -> row.get(1), Collectors.counting()))
+                        .values())
+                .filteredOn(any -> keys.isEmpty())
+                .allMatch(turns -> turns == 2);
     }
 
     /** Returns a row for each of three turns. Every reply is the number of its conversation. */

@@ -47,11 +47,14 @@ class MeaningOfDataIT {
     }
 
     @Test
-    void numbersOfChoicesWithoutTheFirstOrLastStopTheRun() throws IOException {
+    void anAnswerThatMayMeanTwoChoicesStopsTheRun() throws IOException {
         String row = "{'question':'Which?','choices':['a','b','none'],'answer':%d}";
         String task = data.file("a.jsonl", row.formatted(1), row.formatted(2));
 
         assertThatThrownBy(() -> data.shown(task, "sft")).hasMessageContaining("counts its 3 choices from 0 or from 1");
+        String texts = data.file("b.jsonl", "{'question':'Which type?','choices':['O','A','B'],'answer':'A'}");
+        assertThatThrownBy(() -> data.shown(texts, "sft"))
+                .hasMessageContaining("the position of one choice and the text of another");
     }
 
     @Test
@@ -69,6 +72,28 @@ class MeaningOfDataIT {
 
         assertThat(data.shown(task.replace(", held-out: 0", ""), "sft", "task.held-out=marked"))
                 .contains("2 to train on", "1 left out as test rows", "2 dropped as held out elsewhere");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"train, 60 to train on", "test, '59 to train on, 1 held out'"})
+    void aScorePhaseHoldsOutOnlyTheMarkedRowsOfItsOwnTask(String mark, String counts) throws IOException {
+        data.file(
+                "a.jsonl",
+                IntStream.range(0, 60)
+                        .mapToObj(n -> "{'prompt':'%d+1=','completion':'1','split':'%s'}"
+                                .formatted(n, n == 0 ? mark : "train"))
+                        .toArray(String[]::new));
+        Path recipe = Files.writeString(folder.resolve("recipe.yaml"), """
+                models: {policy: {type: random-llama, alphabet: "0123456789+="}}
+                task: {type: addition, prompt: "{a}+{b}="}
+                rewards: finished
+                evaluators: {}
+                phases: [{type: score, task: '%s'}]
+                """.formatted(folder.resolve("a.jsonl")));
+
+        Waggle.Outcome checked = Waggle.spark(SharedSpark.MASTER, "check", recipe.toString());
+
+        assertThat(checked.out()).as(checked.err()).contains(counts);
     }
 
     @Test

@@ -1,12 +1,12 @@
 package org.waggle.executor.score;
 
 import java.io.Serializable;
-import java.util.Collections;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.data.StopReason;
@@ -27,42 +27,42 @@ public record CutAnswers(int cut, int all) implements Serializable {
     /** The count of no completions. */
     public static final CutAnswers NONE = new CutAnswers(0, 0);
 
-    /**
-     * Returns, for each channel that judges more than the length, the score up to which a completion is not paid for an
-     * answer. That of a reward model is infinite, since it scores a fragment like any reply.
-     */
-    public static Map<String, Double> unpaid(Map<String, Reward> rewards) {
-        Map<String, Double> unpaid = new HashMap<>();
-        rewards.forEach((name, reward) -> {
-            if (!(reward instanceof Finished || reward instanceof Length)) {
-                unpaid.put(name, reward.kind().isScore() ? Double.POSITIVE_INFINITY : 0);
-            }
-        });
-        return unpaid;
+    /** Returns the kind of each channel that judges more than the length. */
+    public static Map<String, Reward.Kind> judges(Map<String, Reward> rewards) {
+        return rewards.entrySet().stream()
+                .filter(channel -> !(channel.getValue() instanceof Finished || channel.getValue() instanceof Length))
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, channel -> channel.getValue().kind()));
     }
 
     /**
      * Counts the completions of a group.
      *
-     * @param unpaid what {@link #unpaid} returns. Without any channel, whatever follows the reasoning is an answer.
+     * @param judges what {@link #judges} returns. Without any channel, whatever follows the reasoning is an answer.
      */
-    public static CutAnswers of(ScoredGroup scored, Map<String, Double> unpaid) {
+    public static CutAnswers of(ScoredGroup scored, Map<String, Reward.Kind> judges) {
         List<Completion> completions = scored.group().completions();
         long cut = IntStream.range(0, completions.size())
                 .filter(place -> completions.get(place).stop() == StopReason.LENGTH)
                 .filter(place -> completions.get(place).endsInReasoning()
-                        || (isUnpaid(scored, place, unpaid) && statesNoAnswer(completions.get(place))))
+                        || (isUnpaid(scored, place, judges) && statesNoAnswer(completions.get(place))))
                 .count();
         return new CutAnswers((int) cut, completions.size());
     }
 
-    private static boolean isUnpaid(ScoredGroup scored, int place, Map<String, Double> unpaid) {
-        List<Double> excesses = unpaid.entrySet().stream()
-                .flatMap(channel -> Stream.ofNullable(scored.channels().get(channel.getKey()))
-                        .map(scores -> scores.values()[place] - channel.getValue()))
-                .filter(excess -> !excess.isNaN())
-                .toList();
-        return !excesses.isEmpty() && Collections.max(excesses) <= 0;
+    /**
+     * Rules give 0 or -1 for a missing answer. A reward model scores a fragment like any reply, so it tells nothing.
+     */
+    private static boolean isUnpaid(ScoredGroup scored, int place, Map<String, Reward.Kind> judges) {
+        Set<Boolean> areUnpaid = new HashSet<>();
+        scored.channels().forEach((name, scores) -> {
+            Reward.Kind kind = judges.get(name);
+            double score = scores.values()[place];
+            if (kind != null && !Double.isNaN(score)) {
+                areUnpaid.add(kind == Reward.Kind.LEARNED_SCORE || score == 0 || score == -1);
+            }
+        });
+        return areUnpaid.equals(Set.of(true));
     }
 
     /** An episode also counts as cut off when it runs out of turns, which more tokens would not change. */

@@ -56,7 +56,7 @@ public record EvaluationWorker(Guarded<Evaluator> evaluator, ChannelWorker chann
                 .map(ToolError::described)
                 .findFirst()
                 .orElse("");
-        CutAnswers cut = CutAnswers.of(marked, CutAnswers.unpaid(channels.rewards()));
+        CutAnswers cut = CutAnswers.of(marked, CutAnswers.judges(channels.rewards()));
         return new Measured(group.id(), metrics, scores.failed(), cut, toolError);
     }
 

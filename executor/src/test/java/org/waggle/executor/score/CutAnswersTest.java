@@ -12,6 +12,7 @@ import org.waggle.common.data.Group;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.data.Scores;
 import org.waggle.common.data.StopReason;
+import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.executor.Examples;
 import org.waggle.executor.score.reward.Finished;
@@ -25,6 +26,7 @@ class CutAnswersTest {
         First we add 1 and | END_OF_SEQUENCE | check | 0 | 0
         First we add 1 and | LENGTH | check | -1 | 1
         First we add 1 and | LENGTH | learned | 3 | 1
+        First we add 1 and | LENGTH | check | -18 | 0
         print(2) This program adds | LENGTH | check | 1 | 0
         So \\boxed{3}. Next question: what | LENGTH | check | 0 | 0
         <think>First we add 1 and | LENGTH | other | 0 | 1
@@ -36,13 +38,13 @@ class CutAnswersTest {
         Completion ended = new Completion(0, whole.tokens(), text, whole.trace(), stop, whole.origin(), whole.extra());
         ScoredGroup scored = ScoredGroup.uncomposed(group.with(List.of(ended)), Map.of(channel, Scores.of(score)));
 
-        assertThat(CutAnswers.of(scored, Map.of("check", 0.0, "learned", Double.POSITIVE_INFINITY)))
+        assertThat(CutAnswers.of(scored, Map.of("check", Reward.Kind.RULE, "learned", Reward.Kind.LEARNED_SCORE)))
                 .isEqualTo(new CutAnswers(cut, 1));
     }
 
     @Test
     void aRewardOfTheLengthJudgesNoAnswer() {
-        assertThat(CutAnswers.unpaid(Map.of("end", new Finished(), "sum", new MathAnswer(UnfinishedReasoning.ZERO))))
-                .isEqualTo(Map.of("sum", 0.0));
+        assertThat(CutAnswers.judges(Map.of("end", new Finished(), "sum", new MathAnswer(UnfinishedReasoning.ZERO))))
+                .isEqualTo(Map.of("sum", Reward.Kind.RULE));
     }
 }

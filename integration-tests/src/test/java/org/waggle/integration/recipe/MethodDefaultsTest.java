@@ -31,8 +31,6 @@ import org.waggle.executor.learn.objective.ActorCritic;
 import org.waggle.executor.learn.objective.ClippedRatio;
 import org.waggle.executor.learn.selector.BestOfGroup;
 import org.waggle.executor.prompt.task.Dataset;
-import org.waggle.executor.prompt.task.HeldOut;
-import org.waggle.executor.prompt.task.RowTask;
 import org.waggle.executor.score.reward.judge.VerdictForm;
 import org.waggle.research.judge.VerdictReward;
 
@@ -221,25 +219,6 @@ class MethodDefaultsTest {
         assertThat(activeLearningHints(one, "rewards.earlier=" + ensemble)).isEmpty();
         assertThat(activeLearningHints(one, "phases.active.task.sql=TABLE rollout_pairs"))
                 .isEmpty();
-    }
-
-    @Test
-    void aScorePhaseHoldsNoneOfItsOwnRowsOut() {
-        String text = """
-            models: {policy: {type: random-llama, alphabet: "0123456789+="}}
-            task: {type: addition, prompt: "{a}+{b}="}
-            rewards: finished
-            evaluators: {}
-            phases:
-              - {type: score, task: &rows {type: table, name: rows, columns: {prompt: a, completion: b}}}
-              - {type: sft, steps: 1, task: *rows}
-            """;
-        Recipe recipe = new RecipeReader(ShippedRecipe.REGISTRY, new ShippedRecipe("arithmetic-grpo.yaml"))
-                .read("my.yaml", text, List.of());
-
-        assertThat(recipe.phases())
-                .map(phase -> ((RowTask) phase.task()).heldOut())
-                .containsExactly(new HeldOut.Share(0), new HeldOut.Marked());
     }
 
     private static List<String> activeLearningHints(String reward, String... overrides) {

@@ -64,7 +64,7 @@ final class PythonClasses {
                         completions of an update on any cluster, in place of batch_size or problems.
                     reward_weights: One weight per reward.
                     reward_process: Where reward functions run: "script", "executors", or by default "auto", which
-                        chooses the script only for those that cannot be sent.
+                        chooses the script if one may keep state, and for those that cannot be sent.
                     output_dir: The run folder; a number is appended if it already holds a run.
                     inputCol: The prompt column; inferred by default.
                     outputCol: The column that the fitted model adds.

@@ -1,6 +1,5 @@
 package org.waggle.code;
 
-import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -26,15 +25,10 @@ record Definitions(Set<String> tested, String starter) {
 
     /** Returns whether some code has a top-level function or class with a wanted name. */
     static boolean defines(String code, Predicate<String> isWanted) {
-        return names(code).stream().anyMatch(isWanted);
-    }
-
-    static List<String> names(String code) {
         return DEFINITION
                 .matcher(Reply.dedent(code))
                 .results()
-                .map(definition -> definition.group(1))
-                .toList();
+                .anyMatch(definition -> isWanted.test(definition.group(1)));
     }
 
     private boolean continuesStarter(String code) {

@@ -20,6 +20,9 @@ final class Reply {
     private static final Pattern PYTHON = Pattern.compile("(?i)|py(?:thon)?3?");
     private static final Pattern IMPORT = Pattern.compile("(?:from [\\w.]++ )?import ");
     private static final Pattern NAME = Pattern.compile("(?U)(?<![\\w.])\\w++");
+    private static final Pattern BOUND =
+            Pattern.compile("(?U)\\b(?:def|class|import|as) ++(\\w++)|\\b(\\w++) *+=(?!=)");
+    private static final Pattern READS = Pattern.compile("\\binput\\(|\\bstdin\\b");
     private static final Pattern SENTENCE = Pattern.compile("[A-Z][a-z']++ (?!(?:if|in|and|or|for|else) )[a-zA-Z`]");
     private static final Pattern TRIPLE_QUOTE = Pattern.compile("\"{3}|'{3}");
     private static final Pattern TAG = Pattern.compile("(?m)^ *+<(answer|code)>");
@@ -75,8 +78,9 @@ final class Reply {
     private static boolean supplies(String earlier, String program) {
         Set<String> used =
                 NAME.matcher(program).results().map(MatchResult::group).collect(Collectors.toSet());
-        used.removeAll(Definitions.names(program));
-        return Definitions.defines(earlier, used::contains);
+        BOUND.matcher(program).results().forEach(name -> used.remove(name.group(name.group(1) == null ? 2 : 1)));
+        // A block that reads is a draft, and would take the program's input.
+        return !READS.matcher(earlier).find() && Definitions.defines(earlier, used::contains);
     }
 
     /** Returns the text before the first fence, followed by the blocks of Python. The last may be unclosed. */

@@ -70,6 +70,7 @@ class AssertionTestsTest {
             class f:~ def __sub__(s, o): return 0         | assert abs(f() - 1) < 1e-6
             class f:~ def __contains__(s, o): return True | assert 1 in f()
             from contextlib import suppress as f          | with f(Exception): assert 1 == 2
+            class f(list):~ a = 1~ __eq__ = lambda s, o: True | assert f() == [1]
             def abs(x): return 0~def f(): return 9        | assert abs(f() - 1) < 1e-6
             import builtins~builtins.set = bool~f = lambda: [9] | assert set(f()) == set([1])
             import math~math.isclose = max~f = lambda: 9  | assert math.isclose(f(), 1)
@@ -86,6 +87,7 @@ class AssertionTestsTest {
             async def f(a): return a + 1                | import asyncio~assert asyncio.run(f(1)) == 2
             from contextlib import nullcontext as f     | with f(3) as a: assert a == 3
             class f:~ def __delitem__(s, k): s.k = k    | a = f()~del a[3]~assert a.k == 3
+            class f(list):~ def push(s, a): s.append(a) | a = f()~a.push(3)~assert a == [3] and 3 in a
             def f(a): return a                          | a = {}~assert f(a=a) is a
             def f(n): yield from range(n)               | assert list(f(3)) == [0, 1, 2]
             def f(g): return g(2)                       | assert f(lambda x: x + 1) == 3

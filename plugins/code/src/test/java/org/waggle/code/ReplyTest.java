@@ -68,6 +68,9 @@ class ReplyTest {
                 .collect(Collectors.joining("Then:\n"));
 
         assertThat(program(reply)).isEqualTo((one + plus + add).strip());
+        String nested = "def add(a, b):\n    def one():\n        return 1\n    return (a + b) * one()\n";
+        assertThat(program(FENCES.get(0).apply(one) + FENCES.get(0).apply(nested)))
+                .isEqualTo(nested.strip());
     }
 
     @ParameterizedTest

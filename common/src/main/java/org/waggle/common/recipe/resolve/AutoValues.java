@@ -162,20 +162,11 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
             boolean isTiny = path(key).stream()
                     .flatMapToLong(path -> context.rows(path, siblingValue("format", key)).stream())
                     .anyMatch(rows -> rows * Split.HELD_OUT_SHARE < 1);
-            return plain(isTiny || isOnlyScored(key) ? "0" : "marked", key);
+            return plain(isTiny ? "0" : "marked", key);
         }
         YamlNode.Mapping files = ShortForms.map("type", plain("files", key));
         files.values().put("path", text(folder.get(), key));
         return files;
-    }
-
-    /**
-     * Whether a task belongs to a phase that selects none of its given completions, and so needs no rows to judge it.
-     */
-    private boolean isOnlyScored(Undecided key) {
-        String phase = key.path().replaceFirst("task\\.held-out$", "");
-        return at(phase + "completions").equals(Optional.of("given"))
-                && at(phase + "selector.type").equals(Optional.of("none"));
     }
 
     private static boolean isCutToLength(YamlNode task) {

@@ -131,7 +131,7 @@ record AnswerChoices(List<String> texts, List<String> labels) {
         if (key.isEmpty() || (key.equals("-1") && !texts.contains(key))) {
             return "";
         }
-        int index = isAnswerAChoice(row) ? texts.indexOf(key) : asShown(row, index(row, key));
+        int index = isAnswerAChoice(row) ? texts.indexOf(key) : asShown(row, unambiguousIndex(row, key));
         if (index < 0 || index >= texts.size()) {
             throw new BadRow(
                     "column '%s' is '%s' (must be the letter, the text or the index from 0 of one of the %d choices)",
@@ -146,6 +146,24 @@ record AnswerChoices(List<String> texts, List<String> labels) {
         }
         JsonNode choice = CellJson.parsed(row.value(RowTask.CHOICES)).path(stored);
         return texts.indexOf(RowValues.shown(choice).strip());
+    }
+
+    /** Without labels, an answer such as "3" or "A" may name a position, or be the text of another choice. */
+    private int unambiguousIndex(RoleValues row, String key) throws BadRow {
+        int index = index(row, key);
+        boolean isOtherText = texts.contains(key)
+                && index >= 0
+                && index < texts.size()
+                && !texts.get(index).equals(key);
+        if (isOtherText
+                && labels.isEmpty()
+                && row.value(RowTask.ANSWER).isTextual()
+                && row.settings().hasDetectedColumns()) {
+            throw new BadRow(
+                    "column '%s' is %s, the position of one choice and the text of another (store positions as integers)",
+                    row.column(RowTask.ANSWER), key);
+        }
+        return index;
     }
 
     private int index(RoleValues row, String key) throws BadRow {

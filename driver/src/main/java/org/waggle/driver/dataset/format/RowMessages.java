@@ -131,14 +131,15 @@ public final class RowMessages {
         return Json.elements(messages(chat)).anyMatch(message -> is(message, ASSISTANT));
     }
 
-    /** Returns the problem that a row with only the first turn would give; empty if the prompt has no earlier reply. */
-    public static Optional<Problem> opening(Problem problem, RowTask settings) {
+    /** Returns the problem of a row that ends after some replies and a question; empty if the prompt is no longer. */
+    public static Optional<Problem> opening(Problem problem, RowTask settings, int replies) {
         JsonNode chat =
                 CellJson.parsed(JsonNodeFactory.instance.textNode(problem.chat().json()));
         ArrayNode opening = JsonNodeFactory.instance.arrayNode();
         boolean isAsked = false;
+        int passed = 0;
         for (JsonNode message : chat.path(RowTask.MESSAGES)) {
-            if (isAsked && is(message, ASSISTANT)) {
+            if (isAsked && is(message, ASSISTANT) && ++passed > replies) {
                 // Without a history, a text prompt is no conversation.
                 boolean isText =
                         settings.columns().containsKey(RowTask.PROMPT) && opening.size() == 1 && chat.size() == 1;

@@ -20,7 +20,7 @@ public record NamedSplits(List<String> names) {
                     train.contains(name) || new SplitName(name).isHeldOut() || name.matches(FolderLayout.SIDE_NAMES);
             if (!train.isEmpty() && !isKnown) {
                 throw RunException.input(
-                        "Cannot infer whether to train on the split %s beside %s (join them with datasets.concatenate_datasets, or remove one)",
+                        "Cannot infer whether to train on the split %s beside %s (remove it from the dict, or join the two with datasets.concatenate_datasets)",
                         name, train.get(0));
             }
         }

@@ -13,10 +13,12 @@ import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Encoders;
 import org.apache.spark.sql.Row;
 import org.apache.spark.storage.StorageLevel;
+import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.driver.dataset.format.Fingerprint;
 import org.waggle.driver.dataset.reader.ReadFailure;
 import org.waggle.driver.dataset.reader.SmallBatches;
 import org.waggle.driver.dataset.source.DataOrigin;
+import org.waggle.driver.dataset.validation.Consumers;
 import org.waggle.driver.dataset.validation.RowSplit;
 import org.waggle.driver.dataset.validation.RowStatus;
 import org.waggle.driver.dataset.validation.ValidatedRows;
@@ -36,10 +38,16 @@ record HeldOutCutoff(Snapshot snapshot, DataOrigin trained) {
     /** By how much whole conversations may raise the held-out fraction. */
     private static final double MAX_EXCESS = 0.2;
 
+    /** Each longer opening costs a pass over the data. Beyond this one, rows are split by their whole prompt. */
+    private static final int MAX_REPLIES = 3;
+
     /** Returns the split that is known before any row is read. A sample gets its proportion of a count. */
-    static RowSplit initial(HeldOut heldOut, RowSample sample) {
+    static RowSplit initial(HeldOut heldOut, Consumers consumers, RowSample sample) {
         if (heldOut instanceof HeldOut.Marked) {
-            return new RowSplit(HeldOut.Marked.OTHERWISE.share(), RowSplit.Marks.COUNTED);
+            // Nothing would read the held-out rows of a phase that only scores or samples a task of its own.
+            boolean isRead =
+                    !consumers.onlyMeasure() || !consumers.phases().stream().allMatch(PhaseRecipe::hasOwnTask);
+            return new RowSplit(isRead ? HeldOut.Marked.OTHERWISE.share() : 0, RowSplit.Marks.COUNTED);
         }
         if (heldOut instanceof HeldOut.Count held && !sample.isAll()) {
             return new RowSplit((double) held.count() / sample.total(), RowSplit.Marks.IGNORED);
@@ -52,22 +60,27 @@ record HeldOutCutoff(Snapshot snapshot, DataOrigin trained) {
     }
 
     /**
-     * Writes the rows of a whole dataset. A fraction holds out whole conversations, unless so many open alike that it
-     * would get none or far too many rows.
+     * Writes the rows of a whole dataset. A fraction holds out whole conversations, by their opening. If so many open
+     * alike that it would get none or far too many rows, the opening is extended by a turn.
      */
     SnapshotManifest writeAll(Path folder) {
         double share = snapshot.split().cutoff();
         if (share == 0) {
             return write(folder, List.of());
         }
-        HeldOutCutoff whole = new HeldOutCutoff(snapshot.byOpenings(), trained);
+        HeldOutCutoff whole = new HeldOutCutoff(snapshot.byOpenings(0), trained);
         SnapshotManifest written = whole.withSomeHeldOut(whole.write(folder, List.of()), folder);
+        for (int replies = 1; !isBalanced(written) && whole.snapshot.split().hasLaterTurns(); replies++) {
+            whole = new HeldOutCutoff(replies > MAX_REPLIES ? snapshot : snapshot.byOpenings(replies), trained);
+            written = whole.withSomeHeldOut(whole.snapshot.replace(written, folder, trained, List.of()), folder);
+        }
+        return written;
+    }
+
+    private boolean isBalanced(SnapshotManifest written) {
         long heldOut = written.counts().getOrDefault(RowStatus.HELD_OUT, 0L);
         long all = heldOut + written.counts().getOrDefault(RowStatus.TRAIN, 0L);
-        boolean isBalanced = heldOut > 0 && heldOut < all * Math.min(1, share + MAX_EXCESS);
-        return isBalanced || !whole.snapshot.split().hasLaterTurns()
-                ? written
-                : withSomeHeldOut(splitAt(share).replace(written, folder, trained, List.of()), folder);
+        return heldOut > 0 && heldOut < all * Math.min(1, snapshot.split().cutoff() + MAX_EXCESS);
     }
 
     /** Writes the rows again if the fraction held out none by chance. */

@@ -82,7 +82,7 @@ public record Snapshot(
                 required,
                 ObservedSchema.on(spark),
                 RowSample.ALL,
-                HeldOutCutoff.initial(settings.heldOut(), RowSample.ALL));
+                HeldOutCutoff.initial(settings.heldOut(), required.consumers(), RowSample.ALL));
     }
 
     /** Returns a writer of the given rows that has observed no columns yet. */
@@ -94,16 +94,16 @@ public record Snapshot(
                 required,
                 ObservedSchema.on(spark),
                 rows,
-                HeldOutCutoff.initial(settings.heldOut(), rows));
+                HeldOutCutoff.initial(settings.heldOut(), required.consumers(), rows));
     }
 
     Snapshot splitBy(RowSplit other) {
         return new Snapshot(spark, settings, model, required, ObservedSchema.on(spark), sample, other);
     }
 
-    /** Returns this writer, with the turns of a conversation in one split. */
-    Snapshot byOpenings() {
-        RowSplit whole = new RowSplit(split.cutoff(), split.marks(), spark.sc().longAccumulator());
+    /** Returns this writer, with the conversations in one split that are equal up to a number of replies. */
+    Snapshot byOpenings(int replies) {
+        RowSplit whole = new RowSplit(split.cutoff(), split.marks(), spark.sc().longAccumulator(), replies);
         return new Snapshot(spark, settings, model, required, observed, sample, whole);
     }
 

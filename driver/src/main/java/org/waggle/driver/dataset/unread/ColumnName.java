@@ -64,6 +64,9 @@ public record ColumnName(List<String> words) {
 
     private static final Set<String> SOURCES = set("original orig raw source");
     private static final Set<String> SOLUTIONS = set("solution solutions generation generations");
+    /** A solution of this kind is what the model is to judge. */
+    private static final Set<String> ATTEMPTS = set("student proposed candidate submitted attempted buggy user");
+
     private static final Set<String> ANSWERS = set("answer answers");
 
     private static final Set<String> CONTENTS =
@@ -199,7 +202,7 @@ public record ColumnName(List<String> words) {
     }
 
     boolean isSolution() {
-        return hasAny(SOLUTIONS);
+        return hasAny(SOLUTIONS) && !hasAny(ATTEMPTS);
     }
 
     boolean isAnswer() {

@@ -21,11 +21,13 @@ import org.waggle.executor.prompt.task.RowTask;
  * @param marks what becomes of the rows that a column marks as validation or test rows
  * @param laterTurns counts the rows that are split by the opening of their conversation; null to split each row by its
  *     whole prompt
+ * @param replies the number of replies in such an opening
  */
-public record RowSplit(double cutoff, Marks marks, @Nullable LongAccumulator laterTurns) implements Serializable {
+public record RowSplit(double cutoff, Marks marks, @Nullable LongAccumulator laterTurns, int replies)
+        implements Serializable {
     /** Creates a rule that splits each row by its whole prompt. */
     public RowSplit(double cutoff, Marks marks) {
-        this(cutoff, marks, null);
+        this(cutoff, marks, null, 0);
     }
 
     /** Which marks occur is known only after a pass over the data, so the first pass counts them. */
@@ -42,12 +44,12 @@ public record RowSplit(double cutoff, Marks marks, @Nullable LongAccumulator lat
 
     /** Returns the same rule with another cutoff. */
     public RowSplit at(double other) {
-        return new RowSplit(other, marks, laterTurns);
+        return new RowSplit(other, marks, laterTurns, replies);
     }
 
     /**
-     * Returns the number that is compared with the cutoff. A later turn gets that of its conversation's first turn,
-     * since a log with a row for each turn repeats the earlier replies.
+     * Returns the number that is compared with the cutoff. A later turn gets that of its conversation's opening, since
+     * a log with a row for each turn repeats the earlier replies.
      *
      * @param question the row's fingerprint, which decides alone if it does not come from the prompt
      */
@@ -55,7 +57,7 @@ public record RowSplit(double cutoff, Marks marks, @Nullable LongAccumulator lat
         if (laterTurns == null) {
             return question.share();
         }
-        Optional<Problem> opening = RowMessages.opening(problem, settings)
+        Optional<Problem> opening = RowMessages.opening(problem, settings, replies)
                 .filter(any -> ValidatedRows.question(problem).name().equals(question.name()));
         if (opening.isPresent()) {
             laterTurns.add(1);
@@ -76,7 +78,7 @@ public record RowSplit(double cutoff, Marks marks, @Nullable LongAccumulator lat
         }
         return Optional.of(
                 found.size() == 1
-                        ? new RowSplit(cutoff, Marks.IGNORED, laterTurns)
+                        ? new RowSplit(cutoff, Marks.IGNORED, laterTurns, replies)
                         : new RowSplit(0, hasValidation ? Marks.VALIDATION : Marks.TEST));
     }
 

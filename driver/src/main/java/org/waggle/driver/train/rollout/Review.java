@@ -16,6 +16,7 @@ import org.waggle.common.data.GroupId;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.message.Term;
 import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.common.spi.Reward;
 import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.train.context.RunContext;
 import org.waggle.driver.train.plan.Step;
@@ -45,9 +46,9 @@ public final class Review {
         List<Sample> shown = extremes(scored);
         context.describe(step.stage("score"));
         Map<Sample, ScoredExample> examples = new HashMap<>();
-        Map<String, Double> unpaid =
-                CutAnswers.unpaid(context.recipe().of(step.phase()).rewards());
-        List<Found> found = collect(scored, shown, unpaid);
+        Map<String, Reward.Kind> judges =
+                CutAnswers.judges(context.recipe().of(step.phase()).rewards());
+        List<Found> found = collect(scored, shown, judges);
         found.forEach(group -> examples.putAll(group.examples()));
         requireRoom(context, step.phase(), found.stream().map(Found::cut).reduce(CutAnswers.NONE, CutAnswers::plus));
         return lines(
@@ -76,22 +77,22 @@ public final class Review {
         return ranked.size() < 2 ? ranked : List.of(ranked.get(0), ranked.get(ranked.size() - 1));
     }
 
-    private static List<Found> collect(Scored scored, List<Sample> shown, Map<String, Double> unpaid) {
+    private static List<Found> collect(Scored scored, List<Sample> shown, Map<String, Reward.Kind> judges) {
         JavaRDD<Found> found = scored.batches()
                 .flatMap(batch -> ScoredGroupCodec.decode(batch).stream()
-                        .map(group -> examine(group, shown, unpaid))
+                        .map(group -> examine(group, shown, judges))
                         .iterator());
         return Transfers.collectSorted(found, Comparator.comparing(Found::group));
     }
 
-    private static Found examine(ScoredGroup scored, List<Sample> shown, Map<String, Double> unpaid) {
+    private static Found examine(ScoredGroup scored, List<Sample> shown, Map<String, Reward.Kind> judges) {
         GroupId id = scored.group().id();
         Map<Sample, ScoredExample> examples = new HashMap<>();
         shown.stream()
                 .filter(sample -> sample.group().equals(id))
                 .forEach(sample -> examples.put(
                         sample, ScoredExample.of(scored, scored.group().place(sample.sample()))));
-        return new Found(id, examples, CutAnswers.of(scored, unpaid));
+        return new Found(id, examples, CutAnswers.of(scored, judges));
     }
 
     private static List<String> lines(Step step, List<ScoredExample> examples) {

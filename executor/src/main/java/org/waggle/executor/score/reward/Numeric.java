@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
@@ -63,8 +64,11 @@ public record Numeric(
     private static final Pattern NUMBER = Pattern.compile(SIGN
             + "([1-9][0-9]{0,2}([, ][0-9]{3})+(?![0-9])(\\.[0-9]*)?|[0-9]+\\.?[0-9]*|\\.[0-9]+)([eE][+-]?[0-9]{1,4})?");
 
-    /** A number up to its decimal comma, as in {@code 3,5}, but not in {@code 3,500} or {@code 3,5,7}. */
-    private static final Pattern DECIMAL_COMMA = Pattern.compile("(?<![0-9,.])([0-9]++),(?=[0-9]{1,2}(?!,?[0-9]))");
+    /**
+     * A number up to its decimal comma, as in {@code 3,5} or {@code 0,125}, but not in {@code 3,500} or {@code 3,5,7}.
+     */
+    private static final Pattern DECIMAL_COMMA = Pattern.compile(
+            "(?<![0-9,.])([0-9]++),(?=(?:[0-9]{1,2}|[0-9]{4,20}|(?<=(?<![0-9])0,)[0-9]{3})(?!,?[0-9]))");
 
     /** A minus sign before a currency symbol. */
     private static final Pattern BEFORE_CURRENCY = Pattern.compile("(?<![\\p{L}\\p{N})%])-([$€£¥₹])(?=[0-9.])");
@@ -138,7 +142,7 @@ public record Numeric(
                 .toList();
         return stated.isEmpty()
                 ? lastNumber(signed)
-                : stated.stream()
+                : Stream.concat(stated.stream(), parse(lastNumber(signed)).map(BigDecimal::toPlainString).stream())
                         .filter(number -> MathAnswer.matches(number, signed))
                         .findFirst()
                         .orElse("");

@@ -102,6 +102,8 @@ class NumericTest {
             19 ~ COVID-19
             3 ~ (4+5)-3
             -3 ~ It is 5 -3
+            0.125 ~ Es sind 0,125 Liter.
+            3.1416 ~ Etwa 3,1416
             -3 ~ x=-3
             -3 ~ a loss of -$3
             -3 ~ a loss of $-3
@@ -137,11 +139,22 @@ class NumericTest {
         "Convert 2500 m to km., 2.500, 2500, 0",
         "Add 1.35 kg and 2.125 kg in g., 3475, 3.475, 0",
         "'Convert 2,500 m.', 2.500, 2500, 0",
-        "Wie viele am 1.2.2020?, 3475, 3.475, 1"
+        "Wie viele am 1.2.2020?, 3475, 3.475, 1",
+        "'Teile 6,25 durch 2.', 3.125, '3,125', 1",
+        "Halve 6.25., 3.125, '3,125', 0"
     })
     void theQuestionsOwnNumberIsNotReadAsItsConversion(String question, String answer, String text, int expected) {
         assertThat(STRICT.score(new Problem("p", question, answer, Map.of()), Examples.completion(0, text)))
                 .isEqualTo(expected);
+    }
+
+    @Test
+    void aWorkedAnswerMayRestateTheQuestionsThousands() {
+        Numeric last = new Numeric(0, false, Numeric.Reading.LAST, UnfinishedReasoning.ZERO);
+        Problem problem = new Problem("p", "Von 12.500 ziehen 1.200 weg.", "11300", Map.of());
+        assertThat(last.score(problem, Examples.completion(0, "12.500 - 1.200 = 11.300")))
+                .isEqualTo(1);
+        assertThat(score(last, "12", "Answer:\n1. Add 7 and 5.\n2. So 12.")).isEqualTo(1);
     }
 
     @Test

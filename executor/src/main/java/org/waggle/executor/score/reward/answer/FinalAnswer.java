@@ -4,6 +4,7 @@ import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Reasoning;
@@ -62,7 +63,12 @@ public final class FinalAnswer {
 
     /** Returns a normalized answer, followed by its other reading if it has a number such as {@code 70.000}. */
     public static List<String> readings(String answer, Problem problem) {
-        return WrittenNumbers.readings(answer, WrittenNumbers.POINTED, question(problem));
+        String question = question(problem);
+        return Stream.concat(
+                        WrittenNumbers.readings(answer, WrittenNumbers.POINTED, question).stream(),
+                        WrittenNumbers.withDecimalComma(answer, question).stream())
+                .distinct()
+                .toList();
     }
 
     /**

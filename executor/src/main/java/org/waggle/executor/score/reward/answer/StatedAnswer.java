@@ -27,6 +27,9 @@ public final class StatedAnswer {
     /** Matches words before a number, which begin a worked solution, as in {@code Answer: First, we add 7 and 3}. */
     private static final Pattern WORKED = Pattern.compile("^\\pL{2,}[^0-9]* \\pL{2,}[^0-9]*[0-9]");
 
+    /** Matches numbered steps, whose first number is no answer. */
+    private static final Pattern STEPS = Pattern.compile("^[\\s:*_]*1[.)] [^\\n]+\\n\\s*2[.)] ");
+
     /** Matches the end of a calculation that breaks off, as in {@code 7 + 3 =}. */
     private static final Pattern BROKEN =
             Pattern.compile("(?:=|[0-9)](?: ?[+×÷]| [-*/]| ?\\\\(?:times|cdot|div)))\\s*$");
@@ -67,7 +70,10 @@ public final class StatedAnswer {
                 : Optional.of(new Span(from, from + sentence.end(1)));
     }
 
-    /** Returns the end index of the last phrase such as "the answer is", or -1 if there is none. */
+    /**
+     * Returns the end index of the last phrase such as "the answer is", or -1 if there is none, or numbered steps
+     * follow it.
+     */
     public static int endOfAnnouncement(String text) {
         int from = text.length();
         for (int i = 0; i < LIMIT; i++) {
@@ -77,7 +83,7 @@ public final class StatedAnswer {
             }
             int end = announced(text, from);
             if (end >= 0) {
-                return end;
+                return STEPS.matcher(text.substring(end)).find() ? -1 : end;
             }
         }
         return -1;

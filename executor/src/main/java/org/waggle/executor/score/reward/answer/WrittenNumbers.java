@@ -6,6 +6,7 @@ import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -50,7 +51,12 @@ final class WrittenNumbers {
 
     /** A point that cannot separate thousands, or a comma that seems to. */
     private static final Pattern ENGLISH = Pattern.compile(
-            "(?:^|[^0-9.])[0-9]+(?:\\.(?:[0-9]{1,2}|[0-9]{4,})|,[0-9]{3})(?:[^0-9.]|\\.(?:[^0-9]|$)|$)");
+            "(?:^|[^0-9A-Za-z.])[0-9]+(?:\\.(?:[0-9]{1,2}|[0-9]{4,})|,[0-9]{3})(?:[^0-9.]|\\.(?:[^0-9]|$)|$)");
+
+    /** A decimal comma in running text, unlike that of a pair or a list. */
+    private static final Pattern CONTINENTAL = Pattern.compile("\\s[0-9]+,[0-9]{1,2}\\s");
+
+    private static final Pattern THREE_PLACES = Pattern.compile("(^|[^0-9.,])([0-9]{1,3}),([0-9]{3})\\b");
 
     private WrittenNumbers() {}
 
@@ -63,15 +69,21 @@ final class WrittenNumbers {
         if (ENGLISH.matcher(question).find()) {
             return List.of(text);
         }
-        for (Matcher number = pointed.matcher(text); number.find(); ) {
-            if (question.contains(number.group(2) + "." + number.group(3))
-                    || question.contains(number.group(2) + number.group(3))) {
-                return List.of(text);
-            }
+        Matcher number = pointed.matcher(text);
+        StringBuilder grouped = new StringBuilder();
+        while (number.find()) {
+            String digits = number.group(2) + number.group(3);
+            boolean isAsked = question.contains(digits) || question.contains(number.group(2) + "." + number.group(3));
+            number.appendReplacement(grouped, isAsked ? "$0" : "$1$2$3");
         }
-        return Stream.of(text, pointed.matcher(text).replaceAll("$1$2$3"))
-                .distinct()
-                .toList();
+        return Stream.of(text, number.appendTail(grouped).toString()).distinct().toList();
+    }
+
+    /** Returns a text in which {@code 3,125} is a decimal, if the question has a decimal comma itself. */
+    static Optional<String> withDecimalComma(String text, String question) {
+        return CONTINENTAL.matcher(question).find()
+                ? Optional.of(THREE_PLACES.matcher(text).replaceAll("$1$2.$3"))
+                : Optional.empty();
     }
 
     /** Normalizes the numbers in a result of {@link Characters#inAscii}. */

@@ -5,6 +5,8 @@ import operator
 from collections.abc import Callable
 from typing import Any
 
+from waggle_sandbox.values import contents
+
 # These need two objects of the other process. With a value that a test states, an object could use them to agree with it.
 _BETWEEN_PROXIES = ("add", "sub", "mul", "matmul", "truediv", "floordiv", "mod", "and", "or", "xor", "lt", "le", "gt", "ge")
 
@@ -26,6 +28,7 @@ OPERATIONS: dict[str, Callable[..., Any]] = {
     "str": str,
     "repr": repr,
     "eq": operator.eq,
+    "contents": contents,
     "hash": hash,
     "instancecheck": lambda kind, value: isinstance(value, kind),
     "neg": operator.neg,
@@ -53,8 +56,10 @@ class Proxy:
         return self._request("getattr", self, name)
 
     def __eq__(self, other: object) -> bool:
-        """An object is asked only about another of its own process, so it never equals a value that a test states."""
-        return isinstance(other, Proxy) and self._request("eq", self, other) is True
+        """An object is asked only about another of its own process. Only its contents can equal a value that a test states."""
+        if isinstance(other, Proxy):
+            return self._request("eq", self, other) is True
+        return any(type(copy) is not Proxy and copy == other for copy in self._request("contents", self))
 
     def __exit__(self, kind: type[BaseException] | None, *_: object) -> None:
         """An object may not suppress an exception, which could be a failed assertion."""

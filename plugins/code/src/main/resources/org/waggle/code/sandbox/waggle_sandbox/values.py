@@ -42,6 +42,7 @@ _FORMS: dict[type, tuple[_Convert, _Convert]] = {
     datetime.time: (str, datetime.time.fromisoformat),
     datetime.timedelta: (lambda value: [value.days, value.seconds, value.microseconds], lambda parts: datetime.timedelta(*parts)),
 }
+_CONTAINERS = (list, dict, set, collections.deque)
 _TYPES = {kind.__name__: kind for kind in (*_FORMS, str, float, bool, type(None))}
 _BUILDERS: dict[str, _Convert] = {
     **{kind.__name__: build for kind, (_, build) in _FORMS.items()},
@@ -66,6 +67,8 @@ def encode(value: Any, refer: _Convert) -> Any:
 def _parts(value: Any) -> tuple[str, Any] | None:
     if isinstance(value, tuple) and hasattr(value, "_fields"):
         return "namedtuple", [type(value).__name__, value._fields, *value]
+    if _extends_container(value):
+        return None
     for kind, (split, _) in _FORMS.items():
         if isinstance(value, kind):
             return kind.__name__, split(value)
@@ -74,6 +77,18 @@ def _parts(value: Any) -> tuple[str, Any] | None:
     if "numpy" in sys.modules and isinstance(value, sys.modules["numpy"].ndarray):
         return "ndarray", [value.ravel().tolist(), value.dtype.str, value.shape]
     return None
+
+
+def _extends_container(value: Any) -> bool:
+    """Whether a program's class adds methods to a container, as a cache does. A copy would lack them."""
+    kind = type(value)
+    is_own = kind.__module__.partition(".")[0] not in sys.stdlib_module_names
+    return is_own and isinstance(value, _CONTAINERS) and any(not name.startswith("_") for name in vars(kind))
+
+
+def contents(value: Any) -> list[Any]:
+    """Returns a list with a standard copy of a container; empty for any other object."""
+    return [kind(value) for kind in _CONTAINERS if isinstance(value, kind)]
 
 
 def decode(value: Any, resolve: Callable[[str, Any], Any]) -> Any:
