@@ -43,6 +43,10 @@ def assert_same_pixels(decoded, image, picture):
     if picture.mode == "I;16":
         with intended("images-16-bit"):
             expected = np.rint(np.asarray(image)[..., None] / 257).repeat(3, axis=-1)
+    if picture.mode in ("RGBA", "LA"):
+        with intended("images-on-white"):
+            opacity = np.asarray(image.convert("RGBA"))[..., 3:] / 255
+            expected = np.rint(expected * opacity + 255 * (1 - opacity))
     assert actual.shape == expected.shape, picture
     # Decoders of lossy formats round and interpolate colors in their own ways.
     lossy = picture.extension.startswith("j") or (picture.extension == "webp" and not picture.lossless)

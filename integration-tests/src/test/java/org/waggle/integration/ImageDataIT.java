@@ -122,6 +122,25 @@ class ImageDataIT {
     }
 
     @Test
+    void anImageIsNotTrainedOnUnderAnotherCaptionIfItIsHeldOut() throws IOException {
+        images("a.png", "b.png");
+        write("train.jsonl", "{\"image\": \"a.png\", \"text\": \"a\"}\n{\"image\": \"b.png\", \"text\": \"b\"}\n");
+        write("test.jsonl", "{\"image\": \"a.png\", \"text\": \"other\"}\n");
+
+        assertThat(checked("")).contains("1 to train on, 1 held out, 1 dropped as held out elsewhere");
+    }
+
+    @Test
+    void manyImagesOutsideTheTrainSplitStopTheRun() throws IOException {
+        images("train/a.png", "new/1.png", "new/2.png", "new/3.png", "new/4.png", "new/5.png");
+
+        Waggle.Outcome refused = check("");
+
+        assertThat(refused.code()).isEqualTo(2);
+        assertThat(refused.err()).contains("5 images are not read, such as new/1.png");
+    }
+
+    @Test
     void aMissingFirstImageIsOneInvalidRow() throws IOException {
         write("train.jsonl", "{\"image\": \"a.png\", \"text\": \"a\"}\n{\"image\": \"b.png\", \"text\": \"b\"}\n");
         assertThat(check("").err()).contains("do not exist, such as", "data/a.png");

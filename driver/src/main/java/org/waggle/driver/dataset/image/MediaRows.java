@@ -104,11 +104,12 @@ public record MediaRows(RowDecoder decoder, RowTask settings, MediaReferences re
         return true;
     }
 
-    /** Identifies a problem by its prompt together with its media. */
+    /** Identifies a problem by its media, which are what is learned, or else by its prompt. */
     @Override
     public Fingerprint question(Problem problem, Fingerprint ofText) {
         String media = references.name(problem.extra().getOrDefault(RowTask.COMPLETION, ""));
-        return Fingerprint.of(Fingerprint.question(problem.prompt()).name() + media);
+        return Fingerprint.of(
+                media.isEmpty() ? Fingerprint.question(problem.prompt()).name() : media);
     }
 
     private boolean isFolder() {

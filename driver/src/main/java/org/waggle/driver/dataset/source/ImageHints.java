@@ -10,10 +10,11 @@ import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.dataset.imagefolder.ImageLayout;
 import org.waggle.driver.dataset.imagefolder.ImageNames;
 import org.waggle.driver.dataset.layout.DataFile;
+import org.waggle.driver.dataset.layout.SplitName;
 import org.waggle.executor.prompt.task.DataFormat;
 import org.waggle.executor.prompt.task.Dataset;
 
-/** Reports prompts of an image folder that are probably not the intended ones. */
+/** Reports the images of a folder that are left out, and prompts that are probably not the intended ones. */
 public final class ImageHints {
     /**
      * Matches folder names that are probably not class labels: a name with kohya's repeat count, a shard number, or a
@@ -21,13 +22,41 @@ public final class ImageHints {
      */
     private static final Pattern NO_CLASS = Pattern.compile("(?i)[0-9]+_\\D.*|0[0-9]{4}|images?|imgs?|photos|data");
 
+    /** A few skipped images are usual, such as a dataset's preview or those that its metadata leave out. */
+    private static final int FEW = 5;
+
+    private static final int READ_PER_SKIPPED = 20;
+
     private ImageHints() {}
 
     /** Returns the warnings; none for data that are no image folder. */
-    public static List<Warning> warnings(Storage storage, Dataset settings) {
-        return settings.format() == DataFormat.IMAGES
-                ? warnings(new DataFiles(storage, DataFormat.IMAGES).images(settings.path()))
-                : List.of();
+    public static List<Warning> warnings(Storage storage, Dataset settings, boolean readsPrompts) {
+        if (settings.format() != DataFormat.IMAGES) {
+            return List.of();
+        }
+        ImageLayout layout = new DataFiles(storage, DataFormat.IMAGES).images(settings.path());
+        return Stream.concat(skipped(layout).stream(), readsPrompts ? warnings(layout).stream() : Stream.empty())
+                .toList();
+    }
+
+    private static Optional<Warning> skipped(ImageLayout layout) {
+        List<DataFile> images = layout.files().stream()
+                .filter(file -> DataFormat.IMAGES.fits(file.name()))
+                .toList();
+        long trained =
+                images.stream().filter(file -> file.use() == DataFile.Use.TRAIN).count();
+        List<DataFile> skipped = images.stream()
+                .filter(file -> file.use() != DataFile.Use.TRAIN && file.use() != DataFile.Use.HELD_OUT)
+                .filter(file -> !SplitName.of(file.name()).isHeldOut())
+                .toList();
+        return skipped.size() < FEW || (long) skipped.size() * READ_PER_SKIPPED <= trained
+                ? Optional.empty()
+                : Optional.of(WarningKind.UNREAD_FILES.of(
+                        "%,d images are not read, such as %s (%s). To train on them, list them or move them beside the others; to leave them out, move them away"
+                                .formatted(
+                                        skipped.size(),
+                                        skipped.get(0).name(),
+                                        skipped.get(0).note())));
     }
 
     static List<Warning> warnings(ImageLayout layout) {

@@ -67,7 +67,7 @@ record MediaDataRules(RowTask settings, RequiredColumns required, ModelSpec mode
 
     @Override
     public List<Warning> fileHints(Storage storage, List<DataOrigin> origins) {
-        return settings instanceof Dataset files && needsPrompts() ? ImageHints.warnings(storage, files) : List.of();
+        return settings instanceof Dataset files ? ImageHints.warnings(storage, files, needsPrompts()) : List.of();
     }
 
     @Override

@@ -21,7 +21,7 @@ record Pixels(BufferedImage source) {
         int channels = is(ColorSpace.TYPE_GRAY) ? 1 : 3;
         float[] values = new float[channels * height * width];
         for (int y = 0; y < height * down; y++) {
-            float[] row = row(y);
+            float[] row = onWhite(row(y), y);
             for (int x = 0; x < width * across; x++) {
                 int index = orientation.index(x / across, y / down, width, height);
                 for (int channel = 0; channel < channels; channel++) {
@@ -32,6 +32,19 @@ record Pixels(BufferedImage source) {
         return orientation.isTransposed()
                 ? new Image(channels, width, height, values)
                 : new Image(channels, height, width, values);
+    }
+
+    /** The color under a transparent pixel is arbitrary, and usually black like the strokes of a drawing. */
+    private float[] onWhite(float[] row, int y) {
+        if (source.getColorModel().hasAlpha()) {
+            int[] pixels = source.getRGB(0, y, source.getWidth(), 1, null, 0, source.getWidth());
+            int channels = row.length / pixels.length;
+            for (int i = 0; i < row.length; i++) {
+                float opacity = (float) (pixels[i / channels] >>> 24) / LEVELS;
+                row[i] = row[i] * opacity + (1 - opacity);
+            }
+        }
+        return row;
     }
 
     private boolean is(int colorSpace) {
