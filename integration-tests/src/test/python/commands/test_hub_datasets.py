@@ -20,14 +20,16 @@ COMMIT = "a" * 40
 
 
 class Mirror(HubHandler):
-    commit = COMMIT
+    @property
+    def commit(self):
+        return self.server.commit
 
     def respond(self):
         path = self.path.partition("?")[0]
         self.server.requests.append(path)
         siblings = [{"rfilename": name, "size": self.server.size or len(content)} for name, content in FILES.items()]
-        pages = {f"/datasets/acme/sums/resolve/{COMMIT}/{name}": content for name, content in self.server.files.items()}
-        pages["/api/datasets/acme/sums"] = json.dumps({"id": "acme/sums", "sha": COMMIT, "siblings": siblings}).encode()
+        pages = {f"/datasets/acme/sums/resolve/{self.commit}/{name}": content for name, content in self.server.files.items()}
+        pages["/api/datasets/acme/sums"] = json.dumps({"id": "acme/sums", "sha": self.commit, "siblings": siblings}).encode()
         body = pages.get(path, b"")
         self.send_response(307 if path == "/api/datasets/sums" else 200 if body else 404)
         self.send_header("Location", self.path.replace("/datasets/sums", "/datasets/acme/sums"))
@@ -37,7 +39,7 @@ class Mirror(HubHandler):
 @pytest.fixture
 def hub():
     with ThreadingHTTPServer(("127.0.0.1", 0), Mirror) as server:
-        server.requests, server.files, server.size = [], dict(FILES), 0
+        server.requests, server.files, server.size, server.commit = [], dict(FILES), 0, COMMIT
         threading.Thread(target=server.serve_forever, daemon=True).start()
         yield server
         server.shutdown()
@@ -56,19 +58,21 @@ def check(hub, tmp_path):
     return check
 
 
-def test_a_dataset_is_used_only_when_complete_and_then_without_a_request(hub, check):
+def test_a_dataset_is_used_only_when_complete_and_follows_its_changes(hub, check):
     del hub.files["main/train.jsonl"]
     interrupted = check("sums")
     hub.files = FILES
     first = check("sums")
-    hub.requests.clear()
-    second = check("sums")
+    hub.commit, hub.files = "b" * 40, FILES | {"main/train.jsonl": b"".join(ROWS[:7])}
+    changed = check("sums")
+    hub.commit, hub.files = "c" * 40, {}
+    unavailable = check("sums")
 
     assert interrupted.returncode == 2
     assert "waggle: Cannot read data sums: there is no such file or folder, and the download" in interrupted.stderr
-    for result in (first, second):
-        assert "12 rows: 8 to train on, 4 held out" in result.stdout, result.stderr
-    assert hub.requests == []
+    assert "12 rows: 8 to train on, 4 held out" in first.stdout, first.stderr
+    for result in (changed, unavailable):
+        assert "11 rows: 7 to train on, 4 held out" in result.stdout, result.stderr
 
 
 def test_a_run_resumes_from_its_snapshot_when_the_cache_is_gone(hub, check, tmp_path):

@@ -177,6 +177,7 @@ class AmbiguousDataIT {
         'accepted_answers':['Nine 9#','IX']                    | grpo | although column accepted_answers differs
         'accepted_answers':['Nine 9#','IX']                    | sft  |
         'proposed_solution':'I count 9# of them.'              | grpo | would not see column proposed_solution
+        'task':'Reply with the number of vowels in this word.' | grpo | would not see column task
         'tolerance':0.05                                       | grpo | no reward reads column tolerance
         'response':'No idea.'                                  | sft  | replies that lack the right answer
         'response':'There are 1#1.'                            | sft  | replies that lack the right answer

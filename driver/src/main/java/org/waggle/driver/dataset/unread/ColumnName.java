@@ -176,6 +176,11 @@ public record ColumnName(List<String> words) {
         return (isMetadata() && !REQUESTS.contains(last())) || hasAny(WRITERS);
     }
 
+    /** Whether its sentences would say what to do, even if they are the same in all rows. */
+    boolean isInstruction() {
+        return hasAny(Set.of("task", "definition", "guideline", "guidelines", "policy", "rules"));
+    }
+
     boolean isHeading() {
         return HEADINGS.contains(last());
     }

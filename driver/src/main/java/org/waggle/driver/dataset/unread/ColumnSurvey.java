@@ -129,7 +129,8 @@ public final class ColumnSurvey implements Serializable {
         boolean isMetadata = name.isMetadata() && !name.isHeading();
         long lists = Math.min(content.lists(), content.marks());
         boolean isText = content.isUsual(isMetadata ? content.sentences() : Math.max(content.phrases(), lists));
-        return (isText && mayVary) || (shared.areExplainedBy(path) && !name.isOrigin());
+        boolean isInstruction = name.isInstruction() && content.isUsual(content.sentences());
+        return (isText && mayVary) || isInstruction || (shared.areExplainedBy(path) && !name.isOrigin());
     }
 
     /** Whether a path is a field of metadata or of a reply, or stands beside a field that has a role. */

@@ -13,6 +13,7 @@ import org.waggle.driver.dataset.format.RowMessages;
 import org.waggle.driver.dataset.layout.SplitName;
 import org.waggle.executor.prompt.task.HeldOut;
 import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.text.tokenizer.ReservedExtra;
 
 /**
  * Tells which rows of the training data are not trained on.
@@ -49,13 +50,18 @@ public record RowSplit(double cutoff, Marks marks, @Nullable LongAccumulator lat
 
     /**
      * Returns the number that is compared with the cutoff. A later turn gets that of its conversation's opening, since
-     * a log with a row for each turn repeats the earlier replies.
+     * a log with a row for each turn repeats the earlier replies. In the first pass, a row with images gets theirs.
      *
      * @param question the row's fingerprint, which decides alone if it does not come from the prompt
      */
     public double share(RowTask settings, Problem problem, Fingerprint question) {
         if (laterTurns == null) {
             return question.share();
+        }
+        String images = problem.extra().getOrDefault(ReservedExtra.IMAGES, "");
+        if (replies == 0 && !images.isEmpty()) {
+            laterTurns.add(1);
+            return Fingerprint.of(images).share();
         }
         Optional<Problem> opening = RowMessages.opening(problem, settings, replies)
                 .filter(any -> ValidatedRows.question(problem).name().equals(question.name()));
