@@ -178,6 +178,7 @@ class AmbiguousDataIT {
         'accepted_answers':['Nine 9#','IX']                    | sft  |
         'proposed_solution':'I count 9# of them.'              | grpo | would not see column proposed_solution
         'task':'Reply with the number of vowels in this word.' | grpo | would not see column task
+        'annotator':'Mary Ann Lee9#','Internal Notes':'Checked by lead 9#' | sft |
         'tolerance':0.05                                       | grpo | no reward reads column tolerance
         'response':'No idea.'                                  | sft  | replies that lack the right answer
         'response':'There are 1#1.'                            | sft  | replies that lack the right answer

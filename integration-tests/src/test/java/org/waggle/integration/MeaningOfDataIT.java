@@ -187,7 +187,8 @@ class MeaningOfDataIT {
     void oneLongDocumentCanBeMostOfACorpus() throws IOException {
         DataPreview corpus = new DataPreview(Files.createDirectory(folder.resolve("corpus")));
         String[] rows = IntStream.range(0, 40)
-                .mapToObj(n -> "{'text':'%s'}".formatted(("Note %d. ".formatted(n)).repeat(n == 0 ? 400 : 2)))
+                .mapToObj(
+                        n -> "{'text':'%s'}".formatted("Note %d. ".formatted(n).repeat(n == 0 ? 400 : 2)))
                 .toArray(String[]::new);
         String task = corpus.file("a.jsonl", rows);
 

@@ -19,7 +19,7 @@ public record ColumnName(List<String> words) {
                     + " kind category categories topic topics domain tag tags task ability style level difficulty language"
                     + " lang model models name title author url uri link license date time timestamp at version count"
                     + " ids embedding embeddings keywords length start end reasons formatting synthetic no row unnamed subject subset len views"
-                    + " ts created updated added modified year month day");
+                    + " ts created updated added modified year month day annotator reviewer rater assignee owner");
 
     private static final Set<String> COUNTS = set("n num row total");
     private static final Set<String> WEIGHTS = set("weight weights");
@@ -42,6 +42,10 @@ public record ColumnName(List<String> words) {
     private static final Set<String> OUTCOMES = set("result results log logs report reports failing failed failure");
 
     private static final Set<String> VERDICTS = set("correct incorrect wrong verified valid invalid approved");
+    /** A bare note may be the input, as a doctor's is, but not one that the staff have added to a row. */
+    private static final Set<String> NOTES = set("note notes comment comments");
+
+    private static final Set<String> STAFF = set("internal annotator reviewer rater");
     private static final Set<String> REMARKS = set("critique justification reason reasons");
     private static final Set<String> REPLIES =
             set("answer answers label labels result output outputs response responses"
@@ -152,7 +156,8 @@ public record ColumnName(List<String> words) {
                         || isExplanation()
                         || (isRating() && !last().equals("feedback") && (!hasTexts || RATINGS.contains(last())))
                         || (hasAny(TESTS) && !hasAny(OUTCOMES))
-                        || REMARKS.contains(last()));
+                        || REMARKS.contains(last())
+                        || (STAFF.contains(words.get(0)) && NOTES.contains(last())));
     }
 
     boolean isTolerance() {

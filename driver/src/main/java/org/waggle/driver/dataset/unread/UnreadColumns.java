@@ -1,5 +1,6 @@
 package org.waggle.driver.dataset.unread;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -47,6 +48,9 @@ public record UnreadColumns(
                 survey.contents().entrySet().stream().filter(this::isMissed).toList();
         Optional<Warning> refusal = unread.stream()
                 .filter(column -> column.getValue().varies())
+                // The advice should name the likeliest target of a plain text.
+                .sorted(Comparator.comparing(
+                        column -> !ColumnName.of(column.getKey()).isClass()))
                 .flatMap(column -> ambiguity(column.getKey(), column.getValue(), sharePrompts).stream())
                 .findFirst()
                 .or(() -> promptPart(survey))

@@ -30,7 +30,7 @@ final class WrittenNumbers {
      * India's {@code ₹1,00,000}.
      */
     private static final Pattern GROUPED = Pattern.compile(
-            "(^|[^0-9A-Za-z.,_'])([0-9]{1,3}(?:\\.[0-9]{3})+,[0-9]{1,2}|[0-9]{1,3}(?:\\.[0-9]{3}){2,10}"
+            "(^|[^0-9A-Za-z.,_'])([0-9]{1,3}(?:[. ][0-9]{3})+,[0-9]{1,2}|[0-9]{1,3}(?:\\.[0-9]{3}){2,10}"
                     + "|[0-9]{1,3}(?:[_'][0-9]{3}){1,10}|(?:₹|Rs\\.?) ?[0-9]{1,2}(?:,[0-9]{2}){1,10},[0-9]{3})([^0-9]|$)");
 
     /** A decimal comma as in {@code 1,05}, recognizable because a list item would have no leading zero. */
@@ -130,7 +130,7 @@ final class WrittenNumbers {
             boolean isIndian = digits.startsWith("₹") || digits.startsWith("R");
             String plain = isIndian
                     ? digits.replaceAll("[^0-9]", "")
-                    : digits.replaceAll("[._']", "").replace(',', '.');
+                    : digits.replaceAll("[._' ]", "").replace(',', '.');
             number.appendReplacement(written, Matcher.quoteReplacement(number.group(1) + plain + number.group(3)));
         }
         return number.appendTail(written).toString();

@@ -24,7 +24,8 @@ final class Sequences {
                 && AnswerFinder.find(answer) instanceof Items given)) {
             return true;
         }
-        return COMPOUND.matcher(reference).find() || isRearranged(reference, question)
+        boolean isOrdered = COMPOUND.matcher(reference).find() || isRearranged(reference, question);
+        return isOrdered
                 ? Equivalence.sameOrder(wanted.items(), given.items())
                 : wanted.items().stream()
                         .allMatch(item -> count(item, wanted) == 1 || count(item, wanted) == count(item, given));

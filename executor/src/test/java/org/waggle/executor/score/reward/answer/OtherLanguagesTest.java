@@ -69,6 +69,7 @@ class OtherLanguagesTest {
             350000000 ~ 3 ~ 3억 5000만 원입니다.
             5 ~ 5000 ~ 它重5千克。
             70000 ~ 70 ~ Der Gewinn beträgt 70.000 Dollar.
+            1234.50 ~ 234.5 ~ Le total est de 1 234,50 € TTC.
             70000 ~ 7 ~ Son 70.000 personas.
             70000 ~ 70 ~ Ответ: 70 000 долларов.
             70000 ~ 70 ~ Ответ: 70 тысяч.
