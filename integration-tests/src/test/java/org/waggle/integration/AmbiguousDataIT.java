@@ -335,6 +335,9 @@ class AmbiguousDataIT {
         assertThat(data.refusals()).singleElement().asString().contains("column is_test");
         data.shown(rows("d.jsonl", "{'question':'Add #.','answer':'#','is_test':<true|null>}"), "sft", byDefault);
         assertThat(data.refusals()).singleElement().asString().contains("column is_test", "true and none");
+        data.shown(
+                rows("e.jsonl", "{'text':'Help #.','label':'<bill|login>','is_test':<true|false>}"), "sft", byDefault);
+        assertThat(data.refusals()).singleElement().asString().contains("column is_test seems to mark splits");
     }
 
     @Test

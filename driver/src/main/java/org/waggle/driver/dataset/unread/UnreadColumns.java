@@ -48,9 +48,7 @@ public record UnreadColumns(
                 survey.contents().entrySet().stream().filter(this::isMissed).toList();
         Optional<Warning> refusal = unread.stream()
                 .filter(column -> column.getValue().varies())
-                // The advice should name the likeliest target of a plain text.
-                .sorted(Comparator.comparing(
-                        column -> !ColumnName.of(column.getKey()).isClass()))
+                .sorted(Comparator.comparingInt(UnreadColumns::urgency))
                 .flatMap(column -> ambiguity(column.getKey(), column.getValue(), sharePrompts).stream())
                 .findFirst()
                 .or(() -> promptPart(survey))
@@ -63,6 +61,19 @@ public record UnreadColumns(
         return Stream.of(refusal, media(survey), listed(unread))
                 .flatMap(Optional::stream)
                 .toList();
+    }
+
+    /** Marks of splits come first, since the advice for any other column would confirm that they are not needed. */
+    private static int urgency(Map.Entry<String, ColumnContent> column) {
+        if (marksSplits(column.getKey(), column.getValue())) {
+            return 0;
+        }
+        return ColumnName.of(column.getKey()).isClass() ? 1 : 2;
+    }
+
+    private static boolean marksSplits(String column, ColumnContent content) {
+        return content.splits() == content.rows()
+                || SPLIT_FLAG.matcher(ColumnPath.leaf(column)).matches();
     }
 
     private boolean isMissed(Map.Entry<String, ColumnContent> path) {
@@ -88,9 +99,7 @@ public record UnreadColumns(
     }
 
     private Optional<Warning> ambiguity(String column, ColumnContent content, boolean sharePrompts) {
-        boolean marksSplits = content.splits() == content.rows()
-                || SPLIT_FLAG.matcher(ColumnPath.leaf(column)).matches();
-        if (marksSplits && !settings.heldOut().splitsByHash()) {
+        if (marksSplits(column, content) && !settings.heldOut().splitsByHash()) {
             return Optional.of(
                     WarningKind.AMBIGUOUS_COLUMN.of(
                             "column %s seems to mark splits, with values such as %s, but all its rows would be trained on (%s)"

@@ -53,17 +53,23 @@ public record RequiredColumnsCheck(RowTask settings, RequiredColumns required) i
         if (!heldOut && required.label()) {
             checkLabel(row, problem, RowTask.LABEL, Labels::parse);
         }
-        if (settings.hasPreferences() && problem.extra().containsKey(RowTask.PROBABILITY)) {
-            checkLabel(row, problem, RowTask.PROBABILITY, Labels::parse);
-        }
-        if (settings.hasPreferences() && problem.extra().containsKey(RowTask.MARGIN)) {
-            checkLabel(row, problem, RowTask.MARGIN, Labels::margin);
+        if (settings.hasPreferences()) {
+            checkStrength(row, problem);
         }
         checkRewards(row, problem, rewards);
         if (!heldOut) {
             consumers.phases().forEach(phase -> phase.validate(settings, problem));
         }
         return absent;
+    }
+
+    private void checkStrength(JsonNode row, Problem problem) throws BadRow {
+        if (problem.extra().containsKey(RowTask.PROBABILITY)) {
+            checkLabel(row, problem, RowTask.PROBABILITY, Labels::parse);
+        }
+        if (problem.extra().containsKey(RowTask.MARGIN)) {
+            checkLabel(row, problem, RowTask.MARGIN, Labels::margin);
+        }
     }
 
     private void checkLabel(JsonNode row, Problem problem, String role, Consumer<String> parser) throws BadRow {
