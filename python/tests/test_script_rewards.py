@@ -109,10 +109,12 @@ def test_an_interrupted_evaluation_keeps_its_step(tmp_path, capsys):
 
 def test_an_estimator_keeps_only_what_it_cannot_send_and_may_drop_failures(tmp_path):
     lock, threads = threading.Lock(), []
+    # A function that is seen to keep state would take the other into the script too.
+    record = threads.append
 
     async def locked(number):
         with lock:
-            threads.append(threading.current_thread())
+            record(threading.current_thread())
         await asyncio.sleep(0)
         if len(threads) == 2:
             raise KeyError("missing")
