@@ -200,8 +200,8 @@ public record UnreadColumns(
     }
 
     /**
-     * One accepted answer is enough to imitate, but a reward must pay for all. Beside a truth, {@code answer} is a
-     * reply.
+     * One accepted answer is enough to imitate, but a reward must accept all. Beside a ground truth, {@code answer} is
+     * a reply.
      */
     private boolean rivals(ColumnName other, ColumnName answer) {
         boolean isTrusted = answer.isTruth() || answer.isSolution();
