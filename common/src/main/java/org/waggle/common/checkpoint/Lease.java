@@ -247,11 +247,7 @@ public final class Lease implements AutoCloseable {
     }
 
     private static long modified(Storage storage, Path path) {
-        return storage.list(path.getParent()).stream()
-                .filter(status -> status.getPath().getName().equals(path.getName()))
-                .mapToLong(FileStatus::getModificationTime)
-                .findFirst()
-                .orElse(0);
+        return storage.writtenMillis(path).orElse(0);
     }
 
     private static int newest(Storage storage, Path folder) {

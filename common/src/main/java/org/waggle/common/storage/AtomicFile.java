@@ -30,17 +30,30 @@ final class AtomicFile {
 
     /** Creates or replaces the file. */
     void replace(Storage.FileWriter writer) throws IOException {
-        if (renamesAtomically()) {
-            Path temporary = temporary();
-            try {
-                writer.write(temporary);
-                moveOver(temporary);
-            } finally {
-                files.delete(temporary, false);
-            }
-        } else {
+        if (mode() == ReplaceMode.CLOSED) {
             writer.write(path);
+            return;
         }
+        Path temporary = temporary();
+        try {
+            writer.write(temporary);
+            settle(temporary);
+        } finally {
+            files.delete(temporary, false);
+        }
+    }
+
+    /** Returns where the content is: at the file's path, unless a writer is between its renames or was killed there. */
+    Path current() throws IOException {
+        return mode() == ReplaceMode.SWAPPED && !files.exists(path) && files.exists(replaced()) ? replaced() : path;
+    }
+
+    /** Deletes the file, or a folder with all that it holds. */
+    void delete() throws IOException {
+        if (mode() == ReplaceMode.SWAPPED) {
+            files.delete(replaced(), false);
+        }
+        Deletion.delete(files, path);
     }
 
     /** Creates the file, or throws Hadoop's or Java's {@code FileAlreadyExistsException}. */
@@ -85,14 +98,31 @@ final class AtomicFile {
     void settle(Path place) throws IOException {
         if (renamesAtomically()) {
             moveOver(place);
+        } else if (mode() == ReplaceMode.SWAPPED) {
+            setAside();
+            moveIn(place);
+            files.delete(replaced(), false);
         } else if (!place.equals(path)) {
             files.delete(path, false);
-            // A concurrent writer of the same file may have renamed its copy first.
-            if (!files.rename(place, path) && !files.exists(path)) {
-                throw new IOException("%s cannot be renamed".formatted(place.getName()));
-            }
-            files.delete(place, false);
+            moveIn(place);
         }
+    }
+
+    private void setAside() throws IOException {
+        if (files.exists(path)) {
+            files.delete(replaced(), false);
+            if (!files.rename(path, replaced()) && !files.exists(replaced()) && files.exists(path)) {
+                throw new IOException("%s cannot be renamed".formatted(path.getName()));
+            }
+        }
+    }
+
+    private void moveIn(Path place) throws IOException {
+        // A concurrent writer of the same file may have renamed its copy first.
+        if (!files.rename(place, path) && !files.exists(path)) {
+            throw new IOException("%s cannot be renamed".formatted(place.getName()));
+        }
+        files.delete(place, false);
     }
 
     /** Aborts a write, without removing a file that another writer committed. */
@@ -121,7 +151,15 @@ final class AtomicFile {
     }
 
     private boolean renamesAtomically() {
-        return ReplaceMode.of(files.getUri().getScheme()) == ReplaceMode.RENAMED;
+        return mode() == ReplaceMode.RENAMED;
+    }
+
+    private ReplaceMode mode() {
+        return ReplaceMode.of(files.getUri().getScheme());
+    }
+
+    private Path replaced() {
+        return new Path(path.getParent(), UNFINISHED + path.getName() + ".replaced");
     }
 
     private Path temporary() {

@@ -8,8 +8,11 @@ enum ReplaceMode {
     RENAMED,
     /** Atomically, when the stream is closed, as in object stores. */
     CLOSED,
-    /** The old file is truncated first, so readers can see partial content. */
-    EMPTIED;
+    /**
+     * By two renames, because a rename there replaces no file, and a write empties it first. In between, the old file
+     * has another name.
+     */
+    SWAPPED;
 
     private static final Set<String> RENAMES = Set.of("file", "hdfs", "viewfs", Storage.DRIVER);
 
@@ -24,6 +27,6 @@ enum ReplaceMode {
         if (RENAMES.contains(scheme)) {
             return RENAMED;
         }
-        return EMPTIES.contains(scheme) ? EMPTIED : CLOSED;
+        return EMPTIES.contains(scheme) ? SWAPPED : CLOSED;
     }
 }

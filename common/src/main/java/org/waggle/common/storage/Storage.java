@@ -30,8 +30,7 @@ import org.waggle.common.message.Term;
 
 /**
  * Wraps Hadoop file systems with two guarantees: small files are written atomically, and one of several concurrent
- * writers wins. The mechanism depends on the file system (see {@link AtomicFile}); {@link #weakness} warns where writes
- * are not atomic.
+ * writers wins. The mechanism depends on the file system (see {@link AtomicFile}).
  *
  * <p>New files and folders follow the user's umask (see {@link UmaskSettings}). Every failure is a {@link RunException}
  * that names the path.
@@ -140,7 +139,11 @@ public final class Storage {
 
     /** Returns whether a file or folder exists. */
     public boolean exists(Path path) {
-        return reading(path, () -> fileSystem(path).exists(path));
+        return reading(path, () -> fileSystem(path).exists(current(path)));
+    }
+
+    private Path current(Path path) throws IOException {
+        return new AtomicFile(this, path).current();
     }
 
     /** Throws a {@link RunException} if this user may not read a folder, whose files would then seem to be missing. */
@@ -170,7 +173,7 @@ public final class Storage {
     private Optional<FileStatus> status(Path path) {
         return reading(path, () -> {
             try {
-                return Optional.of(fileSystem(path).getFileStatus(path));
+                return Optional.of(fileSystem(path).getFileStatus(current(path)));
             } catch (FileNotFoundException e) {
                 return Optional.empty();
             }
@@ -185,7 +188,7 @@ public final class Storage {
     /** Reads up to {@code max} bytes from the start of a file. */
     public byte[] read(Path path, int max) {
         return reading(path, () -> {
-            try (FSDataInputStream in = fileSystem(path).open(path)) {
+            try (FSDataInputStream in = fileSystem(path).open(current(path))) {
                 return in.readNBytes(max);
             }
         });
@@ -210,15 +213,6 @@ public final class Storage {
         return reading(folder, () -> FolderEntries.some(fileSystem(folder), folder, max));
     }
 
-    /** Returns a data loss warning if the folder's file system cannot replace files atomically; otherwise empty. */
-    public String weakness(Path folder) {
-        String scheme = fileSystem(folder).getUri().getScheme();
-        return ReplaceMode.of(scheme) == ReplaceMode.EMPTIED
-                ? "%s: truncates a file before overwriting it, so a kill at that moment can lose metrics.jsonl or a series' promoted.json; hdfs:, s3a: and gs: don't"
-                        .formatted(scheme)
-                : "";
-    }
-
     /** Creates a folder and its parents, unless they exist. */
     public void makeFolder(Path folder) {
         makeFolder(folder, umask(folder));
@@ -240,7 +234,7 @@ public final class Storage {
 
     /** Deletes a file or folder recursively, if it exists. Throws if a file stays that could be read later. */
     public void delete(Path path) {
-        changing(path, () -> Deletion.delete(fileSystem(path), path));
+        changing(path, () -> new AtomicFile(this, path).delete());
     }
 
     /** Copies a file, or a folder to a path that does not exist yet. What only its owner may read stays so. */

@@ -192,8 +192,6 @@ public enum WarningKind {
             "Sampling and training are meant to overlap, but Spark cannot run all their lanes at once. Add cores, or use fewer lanes."),
     VLLM_UNAVAILABLE(
             "`waggle check` could not use a vLLM server. Start it before you train; see [vLLM](../deploy/vllm.md)."),
-    NON_ATOMIC_STORAGE(
-            "The run folder's file system cannot replace a file atomically, so a crash during a write can lose that file. Prefer a file system that can."),
     WEAK_LEASE(
             "The run folder's file system cannot create a file exclusively, so two drivers could both write to the run. Start only one at a time."),
     DAMAGED_CHECKPOINT(

@@ -39,6 +39,8 @@ public final class ObjectStore extends FilterFileSystem {
     /** Name of a path without conditional create, as on S3A before Hadoop 3.4.2. */
     static final String UNCONDITIONAL = "unconditional";
 
+    private static final String AZURE = "abfss";
+
     private final Map<Path, byte[]> objects = new ConcurrentSkipListMap<>();
     private final Set<Path> contended = ConcurrentHashMap.newKeySet();
     private final AtomicLong writtenBytes = new AtomicLong();
@@ -51,10 +53,16 @@ public final class ObjectStore extends FilterFileSystem {
         return new Path("store://" + UUID.randomUUID() + "/" + name);
     }
 
+    /** Returns a path in a new, empty store that empties a file as soon as it is opened for writing. */
+    static Path onAzure(String name) {
+        return new Path(AZURE + "://" + UUID.randomUUID() + "/" + name);
+    }
+
     /** Returns the Hadoop settings that register this file system. */
     static Configuration settings() {
         Configuration settings = new Configuration(false);
         settings.setClass("fs.store.impl", ObjectStore.class, FileSystem.class);
+        settings.setClass("fs." + AZURE + ".impl", ObjectStore.class, FileSystem.class);
         return settings;
     }
 
@@ -71,7 +79,7 @@ public final class ObjectStore extends FilterFileSystem {
         return writtenBytes.get();
     }
 
-    /** Sets what runs after each object is replaced or deleted. */
+    /** Sets what runs after each object is replaced, renamed or deleted. */
     void afterChange(Runnable action) {
         afterChange = action;
     }
@@ -83,7 +91,7 @@ public final class ObjectStore extends FilterFileSystem {
     @Override
     public void initialize(URI name, Configuration settings) {
         fs.setConf(settings);
-        uri = URI.create("store://" + name.getAuthority());
+        uri = URI.create(name.getScheme() + "://" + name.getAuthority());
     }
 
     @Override
@@ -111,6 +119,10 @@ public final class ObjectStore extends FilterFileSystem {
             short replication,
             long blockSize,
             Progressable progress) {
+        if (overwrite && uri.getScheme().equals(AZURE)) {
+            objects.put(path, new byte[0]);
+            afterChange.run();
+        }
         return new FSDataOutputStream(
                 new ByteArrayOutputStream() {
                     @Override
@@ -166,6 +178,7 @@ public final class ObjectStore extends FilterFileSystem {
             return false;
         }
         objects.remove(from);
+        afterChange.run();
         return true;
     }
 

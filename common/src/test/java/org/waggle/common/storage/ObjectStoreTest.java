@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.junit.jupiter.api.Test;
@@ -63,11 +65,41 @@ class ObjectStoreTest {
     }
 
     @Test
-    void onlyWhatEmptiesFilesFirstIsWarnedOf() {
-        assertThat(storage.weakness(file)).isEmpty();
-        assertThat(ReplaceMode.of("hdfs")).isEqualTo(ReplaceMode.RENAMED);
-        assertThat(ReplaceMode.of("s3a")).isEqualTo(ReplaceMode.CLOSED);
-        assertThat(ReplaceMode.of("abfss")).isEqualTo(ReplaceMode.EMPTIED);
+    void aStoreThatEmptiesFilesHasTheOldOrTheNewContentAtEveryMoment() {
+        Path page = ObjectStore.onAzure("promoted.json");
+        storage.replace(page, "old".getBytes(UTF_8));
+        List<String> seen = new ArrayList<>();
+        ((ObjectStore) storage.fileSystem(page)).afterChange(() -> {
+            assertThat(storage.exists(page)).isTrue();
+            assertThat(storage.length(page)).isEqualTo(3);
+            seen.add(new String(storage.read(page), UTF_8));
+        });
+
+        storage.replace(page, "new".getBytes(UTF_8));
+
+        assertThat(seen).startsWith("old").endsWith("new").containsOnly("old", "new");
+        assertThat(storage.list(page.getParent()))
+                .extracting(FileStatus::getPath)
+                .containsExactly(page);
+    }
+
+    @Test
+    void aFileWhoseWriterWasKilledBetweenItsRenamesCanBeReplacedAndDeleted() {
+        Path replaced = leftAside("old");
+        storage.replace(replaced, "new".getBytes(UTF_8));
+        assertThat(storage.read(replaced)).asString(UTF_8).isEqualTo("new");
+        assertThat(storage.list(replaced.getParent())).hasSize(1);
+
+        Path deleted = leftAside("old");
+        storage.delete(deleted);
+        assertThat(storage.exists(deleted)).isFalse();
+    }
+
+    private Path leftAside(String text) {
+        Path page = ObjectStore.onAzure("page");
+        storage.replace(new Path(page.getParent(), "_page.replaced"), text.getBytes(UTF_8));
+        assertThat(storage.read(page)).asString(UTF_8).isEqualTo(text);
+        return page;
     }
 
     @Test

@@ -100,12 +100,9 @@ record StartupSummary(JavaSparkContext spark, Recipe recipe, RunFolder folder, S
             new LaneSpread(recipe, spark.getConf(), executors).report(console, finished);
         }
         storage.replace(folder.placement(), message.getBytes(StandardCharsets.UTF_8));
-        warn(WarningKind.NON_ATOMIC_STORAGE, storage.weakness(folder.root()));
-        warn(
-                WarningKind.WEAK_LEASE,
-                ExclusiveCreate.weakness(storage, folder.lease())
-                        .map(weakness -> weakness + "; " + ExclusiveCreate.REMEDY)
-                        .orElse(""));
+        ExclusiveCreate.weakness(storage, folder.lease())
+                .ifPresent(
+                        weakness -> console.warn(WarningKind.WEAK_LEASE.of(weakness + "; " + ExclusiveCreate.REMEDY)));
         GpuStage.report(session.context(), console);
     }
 
