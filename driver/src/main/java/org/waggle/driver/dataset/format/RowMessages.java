@@ -137,6 +137,13 @@ public final class RowMessages {
                 .toList();
     }
 
+    /** Returns the text of the system message with which a problem's conversation opens, if it does. */
+    public static Optional<String> system(Problem problem) {
+        return Optional.of(messages(problem.chat()).path(0))
+                .filter(message -> is(message, SYSTEM))
+                .map(message -> message.path(CONTENT).textValue());
+    }
+
     /** Whether a conversation has an assistant turn. */
     public static boolean hasAssistantTurn(Chat chat) {
         return Json.elements(messages(chat)).anyMatch(message -> is(message, ASSISTANT));

@@ -1,14 +1,9 @@
 package org.waggle.driver.run.resolve;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.apache.spark.sql.SparkSession;
-import org.waggle.common.data.Problem;
 import org.waggle.common.data.Records;
-import org.waggle.common.failure.FailureKind;
-import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.ModelRecipe;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.PromptRecipe;
@@ -16,12 +11,6 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.recipe.resolve.BegunRun;
 import org.waggle.common.recipe.resolve.StoredPrompts;
-import org.waggle.driver.dataset.format.RowProblem;
-import org.waggle.driver.dataset.reader.ReadFailure;
-import org.waggle.driver.dataset.reader.RowDecoder;
-import org.waggle.driver.dataset.schema.BadRow;
-import org.waggle.driver.dataset.source.DataOrigins;
-import org.waggle.driver.dataset.source.Source;
 import org.waggle.driver.dataset.validation.TrainedCompletions;
 import org.waggle.executor.model.ModelSource;
 import org.waggle.executor.model.policy.TokenizerCache;
@@ -83,45 +72,12 @@ public record ThinkingChoice(RunResolutionContext context) {
         return edited;
     }
 
+    /** The first row with reasoning may be the last of a sorted table. */
     private boolean isNeeded(ThinkingSwitch thinking, RowTask task, PhaseRecipe phase) {
-        RowProblem reader = new RowProblem(task, true, phase.signals().contains(TrainingSignal.DEMONSTRATIONS));
-        try {
-            return context.scanning(
-                    task.path(),
-                    spark -> ReadFailure.translating(task.path(), () -> isNeeded(thinking, reader, spark)));
-        } catch (RunException e) {
-            // Data may arrive later, as in a series; otherwise reading them reports this.
-            if (e.kind() == FailureKind.INPUT) {
-                return false;
-            }
-            throw e;
-        }
-    }
-
-    /** Reads up to the first row with reasoning, which may be the last of a sorted table. */
-    private boolean isNeeded(ThinkingSwitch thinking, RowProblem reader, SparkSession spark) {
-        RowTask task = reader.settings();
-        Source source = Source.open(
-                spark, task, new DataOrigins(spark, context.storage()).all(task), Source.Selection.WITH_ROLE);
-        RowDecoder decoder = source.decoder();
-        boolean isSupervised = reader.isSupervised();
-        return !source.rows()
-                .javaRDD()
-                .filter(row -> decoder.tryDecode(row)
-                        .filter(json -> isNeeded(thinking, new RowProblem(task, true, isSupervised), json))
-                        .isPresent())
-                .isEmpty();
-    }
-
-    private static boolean isNeeded(ThinkingSwitch thinking, RowProblem reader, JsonNode row) {
-        try {
-            Problem problem = reader.of(row);
-            return TrainedCompletions.of(reader.settings(), problem).stream()
-                    .anyMatch(completion -> thinking.isNeededBy(completion.problem(), completion.text()));
-        } catch (BadRow | RunException e) {
-            // The snapshot counts or refuses it.
-            return false;
-        }
+        return new ProblemSearch(context, task, phase)
+                .first(problem -> TrainedCompletions.of(task, problem).stream()
+                        .anyMatch(completion -> thinking.isNeededBy(completion.problem(), completion.text())))
+                .isPresent();
     }
 
     /** Keeps what a begun run has chosen. A switch that its user had set follows the user's edits instead. */

@@ -87,7 +87,7 @@ public record TrainingRecipes(RunResolutionContext context, Consumer<Warning> lo
         context.continuing(begun);
         Recipe read = new RecipeReader(components, context).continuing(begun).read(source, yaml, overrides, check);
         Recipe recipe = begun.map(run -> ThinkingChoice.keptIn(read, run))
-                .orElseGet(() -> new ThinkingChoice(context).madeIn(read));
+                .orElseGet(() -> new SharedSystemMessage(context).addedTo(new ThinkingChoice(context).madeIn(read)));
         ReplayQueries.requireRecorded(recipe, context);
         // Only to refuse invalid trials now. A context of their own keeps their choices out of those shown for the run.
         TrialRecipes.of(recipe, components, context.forModels(List.of()));
