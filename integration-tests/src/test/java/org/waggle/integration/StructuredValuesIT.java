@@ -75,6 +75,19 @@ class StructuredValuesIT {
     }
 
     @Test
+    void oneItemOfAListIsNotPaidAsItsLabel() throws IOException {
+        String task = data.file("a.jsonl", "{'text':'I paid twice.','tags':['billing','refund']}");
+        String input = "task.input-col=text";
+        String label = "task.label-col=tags";
+
+        assertThatThrownBy(() -> data.shown(task, GRPO, "rewards.r=exact-match", input, label))
+                .hasMessageContainingAll("the label 'tags' is a list", "use the reward json");
+        assertThat(data.shown(task, GRPO, "rewards.r=json", input, label)).contains("1 to train on");
+        assertThat(data.shown(task, GRPO, "rewards.r={type: exact-match, any-listed: false}", input, label))
+                .contains("1 to train on");
+    }
+
+    @Test
     void anAnswerThatIsMarkedAsWrongIsNoGroundTruth() throws IOException {
         String row = "{'question':'7+5?','answer':'13',%s'label':false}";
         String wrong = data.file("a.jsonl", row.formatted(""));

@@ -22,7 +22,7 @@ import org.waggle.executor.score.reward.Numeric;
 import org.waggle.executor.score.reward.answer.AcceptedAnswers;
 import org.waggle.executor.score.reward.math.MathAnswer;
 
-/** Rejects a detected ground truth, if only the user can tell what the rewards should compare replies with. */
+/** Rejects a ground truth if only the user can tell what the rewards should compare replies with. */
 record GroundTruth(RowTask settings, Problem problem) {
     private static final Pattern CHOICE = Pattern.compile("[A-J]");
     private static final Pattern VALUE = Pattern.compile("^[A-J]$|[0-9]");
@@ -36,6 +36,13 @@ record GroundTruth(RowTask settings, Problem problem) {
             List<Reward> parts = Components.all(OwnRowsOnly.unwrapped(entry.getValue()), Reward.class);
             boolean comparesValues =
                     parts.stream().anyMatch(part -> part instanceof MathAnswer || part instanceof Numeric);
+            if (comparesValues
+                    || parts.stream().anyMatch(part -> part instanceof ExactMatch exact && exact.anyListed())) {
+                refuseListLabel(entry.getKey());
+            }
+            if (!settings.hasDetectedColumns()) {
+                continue;
+            }
             if (comparesValues || parts.stream().anyMatch(ExactMatch.class::isInstance)) {
                 refuseObject(entry.getKey());
                 refuseSeveral(entry.getKey(), comparesValues ? VALUE.asPredicate() : CHOICE.asMatchPredicate());
@@ -43,6 +50,18 @@ record GroundTruth(RowTask settings, Problem problem) {
             if (Consumers.needsAnswer(entry.getValue())) {
                 refuseNegative(entry.getKey());
             }
+        }
+    }
+
+    /** Predictions of such a label are whole lists, whereas these rewards take a list for alternatives. */
+    private void refuseListLabel(String reward) throws BadRow {
+        if (settings.hasTypedAnswers()
+                && !AcceptedAnswers.listed(problem.answer()).isEmpty()) {
+            throw new MissingRole(
+                    "the label '%s' is a list, and the reward %s would pay for any one of its items (to have the model"
+                            + " write the list, use the reward json; if the items are alternatives, name the column"
+                            + " as the answer in task.columns, and not as the label)",
+                    column(), reward);
         }
     }
 

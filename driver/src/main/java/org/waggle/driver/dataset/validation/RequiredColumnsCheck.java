@@ -46,8 +46,8 @@ public record RequiredColumnsCheck(RowTask settings, RequiredColumns required) i
         }
         Consumers consumers = required.consumers();
         Map<String, Reward> rewards = (heldOut ? consumers.heldOut() : consumers.train()).rewards();
+        new GroundTruth(settings, problem).check(rewards);
         if (settings.hasDetectedColumns()) {
-            new GroundTruth(settings, problem).check(rewards);
             new StructuredValues(settings, row, problem).check(required, heldOut);
         }
         if (!heldOut && required.label()) {
