@@ -75,10 +75,7 @@ class AmbiguousDataIT {
         assertThat(data.refusals())
                 .singleElement()
                 .asString()
-                .contains(
-                        "task.columns.prompt=text --set task.columns."
-                                + (column.contains("reply") ? "answer=" : "label="),
-                        "task.columns.text=text");
+                .contains("--input-col text --label-col " + column.split("'", -1)[1], "task.columns.text=text");
         data.shown(task, "sft", "task.columns.text=text");
         assertThat(data.refusals()).isEmpty();
     }

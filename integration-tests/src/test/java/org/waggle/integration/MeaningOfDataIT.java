@@ -47,6 +47,17 @@ class MeaningOfDataIT {
     }
 
     @Test
+    void aCapitalLetterBeginsAWordOfAFilesName() throws IOException {
+        for (String name : List.of("a/reviewsTrain_raw", "a/reviewsTest_raw", "b/billing", "b/bloodTest")) {
+            data.file(name + ".jsonl", "{'prompt':'%s','completion':'1'}".formatted(name));
+        }
+
+        assertThat(data.shown("{path: '%s/a'}".formatted(folder), "sft")).contains("1 to train on, 1 held out");
+        assertThatThrownBy(() -> data.shown("{path: '%s/b'}".formatted(folder), "sft"))
+                .hasMessageContaining("bloodTest.jsonl is named like a held-out split");
+    }
+
+    @Test
     void anAnswerThatMayMeanTwoChoicesStopsTheRun() throws IOException {
         String row = "{'question':'Which?','choices':['a','b','none'],'answer':%d}";
         String task = data.file("a.jsonl", row.formatted(1), row.formatted(2));

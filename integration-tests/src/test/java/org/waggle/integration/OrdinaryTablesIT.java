@@ -194,7 +194,13 @@ class OrdinaryTablesIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"usage, test, train", "is_dev, true, false"})
+    @CsvSource({
+        "usage, test, train",
+        "is_dev, true, false",
+        "Usage, PublicTest, Training",
+        "split, 2, 0",
+        "split, 测试, train"
+    })
     void doubtfulMarksStopARunUntilItsHeldOutRowsAreStated(String column, String test, String train)
             throws IOException {
         String task = marked(column, test, train);

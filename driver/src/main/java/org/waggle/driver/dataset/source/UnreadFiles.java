@@ -25,9 +25,9 @@ import org.waggle.executor.prompt.task.Dataset;
 
 /** Reports the files of a text dataset that are not read although they may hold rows, which stops a new run. */
 public record UnreadFiles(Storage storage, Dataset settings) {
-    /** Keywords of held-out splits that also end the names of topics, as in web-dev and blood_test. */
-    private static final Pattern TOPIC =
-            Pattern.compile("(?i)(?:.*/)?([^/]*\\p{L})[-_ ](?:dev|test|testing|evaluation|validation)[./].*");
+    /** Keywords of held-out splits that also end the names of topics, as in web-dev and bloodTest. */
+    private static final Pattern TOPIC = Pattern.compile(
+            "(?:.*/)?([^/]*\\p{L})(?:[-_ ]|(?<=\\p{Ll})(?=\\p{Lu}))(?i:dev|test|testing|evaluation|validation)[./].*");
 
     /**
      * Returns the warnings, given where the rows come from: the training rows first.

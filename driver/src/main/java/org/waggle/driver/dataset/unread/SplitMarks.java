@@ -10,7 +10,7 @@ import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.dataset.schema.ColumnPath;
 import org.waggle.executor.prompt.task.HeldOut;
 
-/** Stops at a column that may mark test rows, and that the rule for held-out rows does not read. */
+/** Stops at a column that may mark test rows, if the rule for held-out rows does not know its name or its values. */
 record SplitMarks(HeldOut rule) {
     /** These may also be about a developer, or an employee in training. */
     private static final Pattern DOUBTFUL_FLAG = Pattern.compile("(?i)(is|in)[-_ ]?(training|dev)");
@@ -28,13 +28,20 @@ record SplitMarks(HeldOut rule) {
                                 .formatted(column.shown(), column.sample(), remedy)));
     }
 
-    /** Without training rows, dev and test are more likely environments. */
-    private static boolean marksSplits(ColumnContent column) {
+    private boolean marksSplits(ColumnContent column) {
         String name = ColumnPath.leaf(column.path());
-        return column.isAlways(Trait.SPLIT)
-                ? column.count(Trait.TRAIN) > 0 || column.marksSome() || new HeldOut.Marked().readsColumn(name)
-                : column.isAlways(Trait.BINARY)
-                        && (HeldOut.Marked.flaggedSplit(name).isPresent()
-                                || DOUBTFUL_FLAG.matcher(name).matches());
+        long training = column.count(Trait.TRAIN);
+        boolean areKnown = training + column.count(Trait.HELD_OUT) == column.rows();
+        if (rule.readsColumn(ColumnPath.root(column.path()))) {
+            return HeldOut.Marked.namesSplits(column.path()) && !areKnown;
+        }
+        // Without training rows, dev and test are more likely environments.
+        if (column.isAlways(Trait.SPLIT)) {
+            return training > 0 || column.marksSome() || new HeldOut.Marked().readsColumn(name);
+        }
+        return column.isAlways(Trait.BINARY)
+                ? HeldOut.Marked.flaggedSplit(name).isPresent()
+                        || DOUBTFUL_FLAG.matcher(name).matches()
+                : areKnown && training > 0 && training < column.rows();
     }
 }

@@ -3,8 +3,10 @@ package org.waggle.driver.dataset.unread;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.waggle.driver.dataset.layout.SplitName;
 import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.executor.prompt.task.DataFormat;
 
@@ -35,10 +37,12 @@ enum Trait {
     /** It passes or fails something, or leaves that open. */
     VERDICT(BINARY.words + "|" + REJECTION.words
             + "|approved|accepted|pending|pass(ed)?|success|ok|good|correct|desirable|like|thumbs.?up"),
-    /** It names the training split. */
-    TRAIN("train(ing)?"),
-    /** It names a split. */
-    SPLIT(TRAIN.words + "|val(id(ation)?)?|dev|test(ing)?|eval(uation)?|h[eo]ld[-_ ]?out"),
+    /** As a file's name, it would mean the training split. */
+    TRAIN,
+    /** As a file's name, it would mean a validation or test split, as {@code PublicTest} does. */
+    HELD_OUT,
+    /** It names a split, and nothing else. */
+    SPLIT("train(ing)?|val(id(ation)?)?|dev|test(ing)?|eval(uation)?|h[eo]ld[-_ ]?out"),
     /** It is bytes, or the name of an image. */
     IMAGE,
     /** It is a number that seems to say how much its row counts. */
@@ -47,6 +51,9 @@ enum Trait {
     /** Values that say when and where a row was made, or which one it is. */
     private static final Pattern STAMP =
             Pattern.compile("\\d{4}-\\d\\d-\\d\\d([T ]\\S+)?|\\p{XDigit}{8}[\\p{XDigit}-]{8,}|[a-z][a-z0-9]*://\\S+");
+
+    /** A text of more characters is no mark of a split. */
+    private static final int MARK_LENGTH = 32;
 
     private final Pattern words;
 
@@ -66,6 +73,8 @@ enum Trait {
         List<String> added =
                 texts.stream().filter(text -> !isFlag && !read.has(text)).toList();
         List<Wording> wordings = added.stream().map(Wording::of).toList();
+        Optional<SplitName.Kind> split =
+                value.asText().length() > MARK_LENGTH ? Optional.empty() : new SplitName(value.asText()).kind();
         Set<Trait> traits = EnumSet.allOf(Trait.class);
         traits.removeIf(trait -> !switch (trait) {
             case ADDED -> !added.isEmpty();
@@ -81,7 +90,9 @@ enum Trait {
             case PASSAGE -> wordings.stream().anyMatch(Wording::isPassage);
             case LIST -> texts.size() > 1 && !added.isEmpty();
             case FLAG -> isFlag;
-            case BINARY, REJECTION, VERDICT, TRAIN, SPLIT ->
+            case TRAIN -> split.filter(SplitName.Kind.TRAIN::equals).isPresent();
+            case HELD_OUT -> split.filter(kind -> kind != SplitName.Kind.TRAIN).isPresent();
+            case BINARY, REJECTION, VERDICT, SPLIT ->
                 trait.words.matcher(value.asText().strip()).matches();
             case IMAGE -> value.equals(Schema.ANY_BINARY) || texts.stream().anyMatch(DataFormat.IMAGES::fits);
             case WEIGHT -> Schema.typed(value).isNumber() && isWeight(ColumnName.of(path), value.asDouble(), read);

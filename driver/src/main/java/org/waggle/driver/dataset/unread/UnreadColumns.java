@@ -45,7 +45,8 @@ public record UnreadColumns(
     public List<Warning> of(ColumnSurvey survey, Findings findings, boolean sharePrompts) {
         List<ColumnContent> unread =
                 survey.contents().stream().filter(this::isUnread).toList();
-        Optional<Warning> splits = new SplitMarks(settings.heldOut()).stop(unread);
+        Optional<Warning> splits = new SplitMarks(settings.heldOut())
+                .stop(survey.contents().stream().filter(this::hasNoUse).toList());
         if (settings.hasConfirmedColumns()) {
             return splits.stream().toList();
         }
@@ -82,6 +83,11 @@ public record UnreadColumns(
     }
 
     boolean isUnread(ColumnContent column) {
+        return hasNoUse(column) && !settings.heldOut().readsColumn(ColumnPath.root(column.path()));
+    }
+
+    /** Whether nothing reads a column, except perhaps the rule for held-out rows. */
+    private boolean hasNoUse(ColumnContent column) {
         return !isReadElsewhere.test(column.path()) && !isReadElsewhere.test(ColumnPath.root(column.path()));
     }
 

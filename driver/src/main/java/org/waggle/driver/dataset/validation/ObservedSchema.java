@@ -151,9 +151,7 @@ public record ObservedSchema(
                         consumers.imitate(),
                         required.reply() || required.pair(),
                         readsImages,
-                        code.or(consumers.newDataColumn()::equalsIgnoreCase)
-                                .or(settings.heldOut()::readsColumn)
-                                .or(isFileName))
+                        code.or(consumers.newDataColumn()::equalsIgnoreCase).or(isFileName))
                 .of(survey.columns(), survey.findings(), survey.prompts().areShared()));
         warnings.addAll(survey.findings().warnings(locations, code));
         return warnings;
