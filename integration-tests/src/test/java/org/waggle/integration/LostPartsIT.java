@@ -152,7 +152,12 @@ class LostPartsIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"'content':'<think>Add up.</think>4'", "'content':'4','reasoning_content':'Add up.'"})
+    @ValueSource(
+            strings = {
+                "'content':'<think>Add up.</think>4'",
+                "'content':'4','reasoning_content':'Add up.'",
+                "'content':[{'type':'thinking','thinking':'Add them all up.','signature':'x'},{'type':'text','text':'4'}]"
+            })
     void reasoningThatTheTemplateDropsFromATrainedTurnStopsARun(String reply) throws IOException {
         useTemplate(DataPreview.CHATML.replace("{{ m.content }}", "{{ m.content.split('</think>')[-1] }}"));
         String row = "{'messages':[{'role':'user','content':'2+2?'},{'role':'assistant',%s,'weight':%d},"

@@ -42,14 +42,19 @@ public final class RowMessages {
 
     /** Like {@link #of}, for the value of the column. */
     public static ArrayNode conversation(JsonNode value, String column) throws BadRow {
-        ArrayNode messages = withObjects(value, column);
+        ArrayNode given = list(value, column);
+        given.forEach(ThinkingParts::moved);
+        ArrayNode messages = standardized(given, column);
         messages.forEach(message -> RecordContent.written((ObjectNode) message));
         return messages;
     }
 
-    /** Like {@link #conversation}, but a content that is an object stays one, as in TRL. */
+    /** Like {@link #conversation}, but objects and thinking parts stay in the content, as in TRL. */
     static ArrayNode withObjects(JsonNode value, String column) throws BadRow {
-        ArrayNode messages = list(value, column);
+        return standardized(list(value, column), column);
+    }
+
+    private static ArrayNode standardized(ArrayNode messages, String column) throws BadRow {
         if (messages.isEmpty()) {
             throw new BadRow("column '%s' is empty", column);
         }
@@ -61,7 +66,7 @@ public final class RowMessages {
 
     /** Converts a message of any known format to role and content; may modify its argument. */
     static ObjectNode converted(JsonNode value, String column) throws BadRow {
-        return RecordContent.written(standard(value, column));
+        return RecordContent.written(standard(ThinkingParts.moved(value), column));
     }
 
     private static ObjectNode standard(JsonNode value, String column) throws BadRow {

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.waggle.common.storage.Json;
 import org.waggle.driver.dataset.format.RowMessages;
+import org.waggle.driver.dataset.format.ThinkingParts;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.ColumnPath;
 import org.waggle.driver.dataset.schema.ColumnTemplate;
@@ -20,6 +21,7 @@ import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.driver.dataset.unread.Finding.Kind;
 import org.waggle.executor.prompt.image.ImageFile;
 import org.waggle.executor.prompt.image.ImageMessages;
+import org.waggle.executor.prompt.task.Preprocessing;
 import org.waggle.executor.prompt.task.RowTask;
 
 /** Finds and changes the optional parts of a row's messages, and its template variables, as the dataset has them. */
@@ -104,10 +106,20 @@ record MessageParts(RowTask settings) {
                 boolean isLiteral = value.isTextual()
                         && role.equals(RowTask.COMPLETION)
                         && settings.columns().containsKey(RowTask.PROMPT);
-                values.put(column, isLiteral ? value : RowValues.parsedWithItems(value));
+                values.put(column, isLiteral ? value : withReasoning(RowValues.parsedWithItems(value)));
             }
         }
         return values;
+    }
+
+    /** Thinking parts are checked as the reasoning that they become. */
+    private JsonNode withReasoning(JsonNode value) {
+        if (!(settings.preprocessing() instanceof Preprocessing.Standard)) {
+            return value;
+        }
+        JsonNode copy = value.deepCopy();
+        (copy.isArray() ? copy : List.of(copy)).forEach(ThinkingParts::moved);
+        return copy;
     }
 
     private static boolean isMessage(JsonNode value) {

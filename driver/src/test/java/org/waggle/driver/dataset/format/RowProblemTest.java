@@ -10,6 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.waggle.common.data.Problem;
 import org.waggle.driver.dataset.Settings;
 import org.waggle.driver.dataset.schema.BadRow;
@@ -63,6 +64,31 @@ class RowProblemTest {
         assertThat(problem(CHAT, asked + "'content': 'Ho.', 'thinking': null, 'tool_calls': []}]}")
                         .extra())
                 .containsOnly(Map.entry("completion", "Ho."));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "[{'type': 'thinking', 'thinking': 'hm', 'signature': 'x'}, {'type': 'text', 'text': 'Ho.'}]",
+                "[{'type': 'thinking', 'thinking': [{'type': 'text', 'text': 'hm'}]}, {'type': 'text', 'text': 'Ho.'}]",
+                "[{'type': 'thinking', 'text': 'hm'}, {'type': 'redacted_thinking'}, {'type': 'text', 'text': 'Ho.'}]",
+                "'[{\\'type\\': \\'thinking\\', \\'thinking\\': \\'hm\\'}, {\\'type\\': \\'text\\', \\'text\\': \\'Ho.\\'}]'"
+            })
+    void thinkingPartsAreTheReasoningOfAnyTurn(String parts) throws BadRow {
+        String turns = "{'role': 'user', 'content': 'Hi?'}, {'role': 'assistant', 'content': %1$s}";
+        String chat = "{'messages': [" + turns + ", " + turns + "]}";
+
+        assertThat(problem(CHAT, chat.formatted(parts)))
+                .isEqualTo(problem(CHAT, chat.formatted("'Ho.', 'reasoning_content': 'hm'")));
+    }
+
+    @Test
+    void trlsPreprocessingLeavesThinkingPartsToTheTemplate() throws BadRow {
+        String messages = "[{'role': 'assistant', 'content': [{'type': 'thinking', 'thinking': 'hm'}]}]";
+
+        assertThat(TrlRow.ofPrompt(CHAT, row("{'messages': %s}".formatted(messages)))
+                        .prompt())
+                .isEqualTo(row(messages));
     }
 
     @Test
