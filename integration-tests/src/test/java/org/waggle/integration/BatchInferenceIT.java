@@ -204,6 +204,64 @@ class BatchInferenceIT {
     }
 
     @Test
+    void soDoesThatOfASamplerUnlessItIsStated() {
+        String vote = "{type: majority-vote, n: 2%s}";
+        String prompts = "SELECT /*+ COALESCE(1) */ repeat('1', n) prompt FROM VALUES (4050), (4200) AS t(n)";
+
+        List<Row> rows = model().setSampler(vote.formatted(""))
+                .transformWith(opened, sql(prompts))
+                .collectAsList();
+
+        assertThat(rows.get(0).<String>getAs("prediction_reason")).matches("cut off at the limit of [1-4]?\\d tokens");
+        assertThat(rows.get(1).<String>getAs("prediction_reason")).endsWith("(must be 1 to 4095)");
+        assertThat(List.of(
+                        model().setSampler(vote.formatted("")).setMaxTokens(256),
+                        model().setSampler(vote.formatted(", settings: {max-tokens: 256}"))))
+                .allSatisfy(stated -> assertThat(first(stated, prompts).<String>getAs("prediction_reason"))
+                        .endsWith("(must be 1 to 3840)"));
+    }
+
+    @Test
+    void soDoThoseOfAnEpisodeUnlessTheyAreStated() {
+        String counter = "{environment: {type: counter, turns: 1}, episodes: {%s}}";
+        String prompt = "SELECT repeat('1', 4000) prompt";
+
+        assertThat(List.of("", "max-context-tokens: 0"))
+                .allSatisfy(keys -> assertThat(first(model().setEnvironment(counter.formatted(keys)), prompt)
+                                .<String>getAs("prediction_reason"))
+                        .matches("cut off at the limit of \\d\\d? tokens"));
+        assertThat(first(model().setEnvironment(counter.formatted("")).setMaxTokens(256), prompt)
+                        .<String>getAs("prediction_reason"))
+                .endsWith("(must be 1 to 3840)");
+        assertThat(first(model().setEnvironment(counter.formatted("max-prompt-tokens: 2048")), prompt)
+                        .<String>getAs("prediction_reason"))
+                .contains("must be at most 2048");
+    }
+
+    @Test
+    void soDoThoseOfTheCommands(@TempDir Path folder) throws IOException {
+        String prompt = "1".repeat(4050);
+        Path rows = Files.writeString(
+                folder.resolve("rows.jsonl"), "{\"prompt\": \"%s\", \"answer\": \"1\"}".formatted(prompt));
+        Path out = folder.resolve("out");
+
+        Waggle.Outcome evaluated = Waggle.spark(
+                SharedSpark.MASTER, "evaluate", MODEL, "--data=" + rows, "--reward=exact-match", "--out=" + out);
+        Waggle.Outcome played = Waggle.run("generate", MODEL, "--environment={type: counter, turns: 1}", prompt);
+
+        assertThat(evaluated.code()).as(evaluated.err()).isZero();
+        assertThat(SharedSpark.session()
+                        .read()
+                        .parquet(out.toString())
+                        .first()
+                        .<Row>getAs("model")
+                        .<String>getAs("reason"))
+                .matches("cut off at the limit of [1-4]?\\d tokens");
+        assertThat(played.code()).as(played.err()).isZero();
+        assertThat(played.out()).contains("after 1 turn");
+    }
+
+    @Test
     void theLongestLabelBoundsTheCompletion() {
         String longPrompt = "SELECT repeat('1', 4000) prompt";
 

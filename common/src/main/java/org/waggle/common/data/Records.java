@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.waggle.common.failure.RunException;
 
 /** Reads and copies component records by reflection, whichever jar defines them. */
 public final class Records {
@@ -70,6 +71,9 @@ public final class Records {
         try {
             return construct(record.getClass(), values);
         } catch (ReflectiveOperationException e) {
+            if (e.getCause() instanceof RunException invalid) {
+                throw invalid;
+            }
             throw new IllegalStateException("Cannot copy " + record.getClass().getName(), e);
         }
     }

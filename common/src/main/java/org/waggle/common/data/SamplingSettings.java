@@ -59,6 +59,12 @@ public record SamplingSettings(
         stop = List.copyOf(stop);
     }
 
+    /** Returns these settings with a limit of at most some tokens, >= 1. */
+    public SamplingSettings within(int tokens) {
+        return new SamplingSettings(
+                temperature, topK, topP, minP, Math.min(minTokens, tokens), Math.min(maxTokens, tokens), stop);
+    }
+
     /** Returns whether some tokens are excluded from sampling: by a filter, a minimum length or greedy decoding. */
     public boolean excludesTokens() {
         return temperature == 0 || topK > 0 || topP < 1 || minP > 0 || minTokens > 0;

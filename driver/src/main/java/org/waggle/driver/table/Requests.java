@@ -45,15 +45,15 @@ record Requests(
         this(prompts, draws, required, repeated, new OmissionCheck());
     }
 
-    /** Computes the maximum completion length for a request. */
+    /** Computes the room that a request's prompt must leave. */
     @FunctionalInterface
     interface Limit {
         /**
-         * Returns the maximum completion length for the request, in tokens.
+         * Returns the tokens of the context that the request's completion needs.
          *
          * @throws BadRow if the request cannot be served
          */
-        int maxTokens(Request request) throws BadRow;
+        int needed(Request request) throws BadRow;
     }
 
     /**
@@ -104,7 +104,7 @@ record Requests(
                     required, prompts.settings(row.values()), row.values(), row.typed(), problem);
         }
         Request request = new Request(problem, tokens, 0, draws.samples(), seed, 0);
-        int room = policy.spec().text().maxPositions() - limit.maxTokens(request);
+        int room = policy.spec().text().maxPositions() - limit.needed(request);
         if (tokens.length == 0 || tokens.length > room) {
             throw new BadRow("%d tokens (must be 1 to %d)", tokens.length, room);
         }

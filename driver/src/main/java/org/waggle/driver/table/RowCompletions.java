@@ -16,24 +16,13 @@ record RowCompletions(Requests requests, SamplingSettings settings) implements R
         return requests.sampled(
                 policy,
                 rows,
-                request -> fitted(policy, request).maxTokens(),
+                request -> requests.draws().limit().needed(settings.maxTokens()),
                 valid -> CollectedRollout.of(
                         policy, valid, request -> fitted(policy, request), slots, session -> session),
                 Result::ofText);
     }
 
-    /** Lowers a default limit to what the context holds beside the request's prompt. */
     private SamplingSettings fitted(OpenPolicy policy, Request request) {
-        int room = Math.max(1, policy.spec().text().maxPositions() - request.prompt().length);
-        return requests.draws().fitsContext() && room < settings.maxTokens()
-                ? new SamplingSettings(
-                        settings.temperature(),
-                        settings.topK(),
-                        settings.topP(),
-                        settings.minP(),
-                        Math.min(room, settings.minTokens()),
-                        room,
-                        settings.stop())
-                : settings;
+        return requests.draws().limit().fitted(settings, policy.spec(), request);
     }
 }

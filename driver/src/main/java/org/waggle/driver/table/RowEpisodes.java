@@ -17,18 +17,19 @@ import org.waggle.driver.table.RowsWithColumns.Input;
 import org.waggle.driver.table.RowsWithColumns.Result;
 import org.waggle.executor.model.policy.OpenPolicy;
 import org.waggle.executor.model.policy.SlotPlanner;
+import org.waggle.executor.rollout.LimitKind;
 import org.waggle.executor.rollout.inference.EpisodeRunner;
 
 /** Runs the episodes of each row. An episode's last turn is its answer. */
 record RowEpisodes(Requests requests, SamplingSettings settings, EpisodeRunner runner) implements RowsWithColumns.Work {
     /** Prepares an environment for the executors. */
-    static EpisodeRunner runner(SparkContext context, RowEnvironment environment, SamplingSettings settings) {
+    static EpisodeRunner runner(SparkContext context, String environment, SamplingSettings settings, LimitKind kind) {
         RunResolutionContext resolution = new RunResolutionContext(HadoopSettings.storage(context), context.getConf());
         // Never closed: the session is the caller's, and the rows are computed later.
         LazySpark spark = new LazySpark(() -> JavaSparkContext.fromSparkContext(context), line -> {});
         try {
-            return environment
-                    .limited(EnvironmentSpec.read(resolution, "environment", environment.spec(), List.of()), settings)
+            return EnvironmentSpec.read(resolution, "environment", environment, List.of())
+                    .withLength(settings.maxTokens(), kind)
                     .preparedOn(spark.context())
                     .runner(spark);
         } finally {
@@ -41,7 +42,7 @@ record RowEpisodes(Requests requests, SamplingSettings settings, EpisodeRunner r
         return requests.sampled(
                 policy,
                 rows,
-                request -> settings.maxTokens(),
+                request -> requests.draws().limit().needed(settings.maxTokens()),
                 valid -> runner.run(policy, valid, settings, slots),
                 RowEpisodes::result);
     }

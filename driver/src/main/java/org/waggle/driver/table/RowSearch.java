@@ -1,15 +1,11 @@
 package org.waggle.driver.table;
 
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Sampler;
@@ -22,6 +18,7 @@ import org.waggle.executor.model.policy.OpenPolicy;
 import org.waggle.executor.model.policy.SlotPlanner;
 import org.waggle.executor.prompt.ForcedText;
 import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.rollout.LimitKind;
 import org.waggle.executor.score.SamplerRunner;
 
 /** Generates the completions of each row with a sampler of the user's choice. */
@@ -29,17 +26,21 @@ record RowSearch(Requests requests, SamplerRunner runner) implements RowsWithCol
     @Override
     public List<List<Result>> of(OpenPolicy policy, List<Input> rows, SlotPlanner slots) {
         Map<Integer, Sampler> byLastToken = new HashMap<>();
-        Function<Request, Sampler> fitted = request -> byLastToken.computeIfAbsent(
+        LimitKind limit = requests.draws().limit();
+        Function<Request, Sampler> own = request -> byLastToken.computeIfAbsent(
                 request.prompt().length == 0 ? -1 : request.prompt()[request.prompt().length - 1],
                 token -> runner.sampler().fittedTo(new ForcedText(policy.prompts()), request.problem()));
+        Function<Request, Sampler> fitted = request -> limit.fitted(own.apply(request), policy.spec(), request);
         return requests.sampled(
                 policy,
                 rows,
                 request -> {
                     validateRewards(request);
-                    return fitted.apply(request).settings().maxTokens();
+                    return limit.needed(fitted.apply(request));
                 },
-                valid -> run(policy, valid, fitted, slots),
+                valid -> runner.run(policy, valid, fitted, slots).stream()
+                        .map(Group::completions)
+                        .toList(),
                 Result::ofText);
     }
 
@@ -68,24 +69,5 @@ record RowSearch(Requests requests, SamplerRunner runner) implements RowsWithCol
             throw new BadRow("no reference answer (the reward %s needs it)", needing.get());
         }
         rewards(requests.required()).values().forEach(reward -> reward.validate(request.problem()));
-    }
-
-    /** Runs the requests that share a sampler together, and returns [requests][samples]. */
-    private List<List<Completion>> run(
-            OpenPolicy policy, List<Request> valid, Function<Request, Sampler> fitted, SlotPlanner slots) {
-        Map<Sampler, List<Integer>> indices = new LinkedHashMap<>();
-        for (int i = 0; i < valid.size(); i++) {
-            indices.computeIfAbsent(fitted.apply(valid.get(i)), sampler -> new ArrayList<>())
-                    .add(i);
-        }
-        List<List<Completion>> completions = new ArrayList<>(Collections.nCopies(valid.size(), List.of()));
-        indices.forEach((sampler, own) -> {
-            List<Group> groups = new SamplerRunner(sampler, runner.scorer())
-                    .run(policy, own.stream().map(valid::get).toList(), slots);
-            for (int i = 0; i < own.size(); i++) {
-                completions.set(own.get(i), groups.get(i).completions());
-            }
-        });
-        return completions;
     }
 }

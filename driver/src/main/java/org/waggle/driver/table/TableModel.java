@@ -55,6 +55,7 @@ import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.model.storage.SnapshotPaths;
 import org.waggle.executor.model.storage.StoredWeights;
 import org.waggle.executor.prompt.ForcedText;
+import org.waggle.executor.rollout.LimitKind;
 import org.waggle.executor.rollout.inference.EpisodeRunner;
 import org.waggle.executor.rollout.inference.InferenceModel;
 import org.waggle.executor.rollout.inference.ModelLoader;
@@ -200,7 +201,7 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
             Dataset<Row> table, String input, String output, SamplingSettings settings, RowSampling draws) {
         TableColumns columns = TableColumns.of(table);
         TableInputs inputs = TableInputs.of(columns, model, input).ofPrompts();
-        requireFits(settings);
+        EpisodeRunner.requireRoomForPrompt(model.spec(), settings);
         requireVariety(settings, draws);
         InferenceHints.printIgnored(model.spec(), settings);
         Requests requests = requests(table, inputs, draws, RequiredColumns.NONE, isRandom(settings));
@@ -214,6 +215,7 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
      * Runs an episode for each row. Appends its last turn or the reason why it has no answer, and its transcript.
      *
      * @param settings {@code max-tokens} bounds an episode's turns together
+     * @param environment a run folder, a YAML file or inline YAML
      * @throws RunException as {@link #answered} does, for an invalid environment, or if the model has no chat template
      */
     public Dataset<Row> played(
@@ -222,9 +224,10 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
             String output,
             SamplingSettings settings,
             RowSampling draws,
-            RowEnvironment environment) {
+            String environment) {
         EpisodeRunner runner = SparkSessions.within(
-                table.sparkSession(), () -> RowEpisodes.runner(context(table).sc(), environment, settings));
+                table.sparkSession(),
+                () -> RowEpisodes.runner(context(table).sc(), environment, settings, draws.limit()));
         runner.validate(model.spec(), settings);
         requireVariety(settings, draws);
         InferenceHints.printIgnored(model.spec(), settings);
@@ -263,15 +266,18 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
         RunResolutionContext context = new RunResolutionContext(storage, spark.getConf());
         SamplerRunner runner = spec.read(context, model.spec(), settings, draws.samples(), new Seed(draws.seed()));
         Sampler sampler = runner.sampler().fittedTo(new ForcedText(TokenizerCache.prompts(model.spec())), ANY_PROMPT);
-        requireFits(sampler.settings());
+        EpisodeRunner.requireRoomForPrompt(model.spec(), sampler.settings());
         InferenceHints.printIgnored(model.spec(), sampler.settings());
         SamplerRunner prepared = runner.with(
                 SparkSessions.within(table.sparkSession(), () -> new ClusterResources(spark).prepare(runner.parts())));
         RequiredColumns required = RequiredColumns.NONE.with(runner.channels());
         new TableRoles(columns).requireAnswer(all.roles(), required);
         TableInputs inputs = runner.channels().isEmpty() ? all.ofPrompts() : all;
+        // The longest label is already the least that a completion needs.
+        RowSampling own =
+                draws.with(spec.hasLabels(storage) ? LimitKind.STATED : spec.limitKind(storage, draws.limit()));
         Requests requests =
-                requests(table, inputs, draws, required, !sampler.ignoresSeed() && isRandom(sampler.settings()));
+                requests(table, inputs, own, required, !sampler.ignoresSeed() && isRandom(sampler.settings()));
         StructType result = columns.withOutput(output, DataTypes.StringType).withSamples(output, draws);
         Dataset<Row> rows = sampled(table, inputs, requests, result, new RowSearch(requests, prepared.withCode()));
         return finished(rows, output);
@@ -280,14 +286,6 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
     private Dataset<Row> finished(Dataset<Row> rows, String output) {
         Dataset<Row> texts = Ending.withOpened(rows, output, model.spec());
         return TypedPredictions.of(model).map(typed -> typed.in(texts, output)).orElse(texts);
-    }
-
-    private void requireFits(SamplingSettings settings) {
-        Check.that(
-                settings.maxTokens() < contextLength(),
-                "max-tokens",
-                settings.maxTokens(),
-                "must be less than %d, the model's context length".formatted(contextLength()));
     }
 
     private static void requireVariety(SamplingSettings settings, RowSampling draws) {

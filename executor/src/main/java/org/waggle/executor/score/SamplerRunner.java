@@ -1,10 +1,14 @@
 package org.waggle.executor.score;
 
 import java.io.Serializable;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.GroupId;
@@ -69,5 +73,27 @@ public record SamplerRunner(Sampler sampler, @Nullable ScoreWorker scorer) imple
     public List<Group> run(OpenPolicy policy, List<Sampler.Request> requests, SlotPlanner slots) {
         List<GroupId> ids = Collections.nCopies(requests.size(), new GroupId(1, 0, 0));
         return requests.isEmpty() ? List.of() : sampling(slots).run(policy, 0, ids, requests);
+    }
+
+    /** As {@link #run(OpenPolicy, List, SlotPlanner)}, with each request's own variant of the sampler. */
+    public List<Group> run(
+            OpenPolicy policy,
+            List<Sampler.Request> requests,
+            Function<Sampler.Request, Sampler> fitted,
+            SlotPlanner slots) {
+        Map<Sampler, List<Integer>> indices = new LinkedHashMap<>();
+        for (int i = 0; i < requests.size(); i++) {
+            indices.computeIfAbsent(fitted.apply(requests.get(i)), any -> new ArrayList<>())
+                    .add(i);
+        }
+        Map<Integer, Group> groups = new TreeMap<>();
+        indices.forEach((variant, own) -> {
+            List<Group> sampled = new SamplerRunner(variant, scorer)
+                    .run(policy, own.stream().map(requests::get).toList(), slots);
+            for (int i = 0; i < own.size(); i++) {
+                groups.put(own.get(i), sampled.get(i));
+            }
+        });
+        return List.copyOf(groups.values());
     }
 }

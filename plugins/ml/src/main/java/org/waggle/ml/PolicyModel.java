@@ -23,7 +23,6 @@ import org.waggle.driver.run.resolve.SamplerSpec;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.table.ModelWarnings;
 import org.waggle.driver.table.ResultSchemas;
-import org.waggle.driver.table.RowEnvironment;
 import org.waggle.driver.table.RowSampling;
 import org.waggle.driver.table.TableModel;
 import org.waggle.driver.table.TrainedColumns;
@@ -305,9 +304,8 @@ public final class PolicyModel extends ColumnParams implements DefaultParamsWrit
                 : model.model().limitsOfTurns();
         List<String> stop = model.model().stopStrings();
         if (hasEnvironment()) {
-            RowEnvironment named = new RowEnvironment(getOrDefault(environment), isSet(maxTokens()));
             SamplingSettings settings = sampling(trained, model.episodeTokens(), stop);
-            return model.played(table.toDF(), input, output, settings, draws, named);
+            return model.played(table.toDF(), input, output, settings, draws, getOrDefault(environment));
         }
         if (getOrDefault(environment).isEmpty()
                 && getOrDefault(replyCol()).isEmpty()

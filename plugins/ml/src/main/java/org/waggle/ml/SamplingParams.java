@@ -164,12 +164,9 @@ public abstract sealed class SamplingParams extends Model<PolicyModel> permits C
     }
 
     final RowSampling draws() {
-        return new RowSampling(
-                (Long) getOrDefault(seed),
-                getOrDefault(seedCol),
-                (Integer) getOrDefault(n),
-                isSet(n),
-                !isSet(maxTokens));
+        RowSampling draws =
+                new RowSampling((Long) getOrDefault(seed), getOrDefault(seedCol), (Integer) getOrDefault(n), isSet(n));
+        return isSet(maxTokens) ? draws : draws.withDefaultLimit();
     }
 
     final boolean hasSampler() {

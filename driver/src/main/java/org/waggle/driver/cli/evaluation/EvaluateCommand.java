@@ -171,13 +171,14 @@ public final class EvaluateCommand implements Runnable {
         read.model().hints().forEach(ModelOptions::printHint);
         TableModel opened = new TableModel(UUID.randomUUID().toString(), read, 0, slots.validated());
         SamplingSettings settings = task.greedy(read, opened.replyTokens());
+        RowSampling draws = RowSampling.one(0).with(task.limitKind());
         return new Contender(
                 "",
                 source,
                 opened,
                 source,
                 "",
-                (loaded, table, input, output) -> loaded.answered(table, input, output, settings, RowSampling.one(0)));
+                (loaded, table, input, output) -> loaded.answered(table, input, output, settings, draws));
     }
 
     private void measureByRecipe(String source, LazySpark lazy) {

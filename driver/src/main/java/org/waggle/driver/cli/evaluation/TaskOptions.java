@@ -40,6 +40,7 @@ import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.unread.GenerationSettings;
 import org.waggle.executor.prompt.task.DerivedTask;
 import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.rollout.LimitKind;
 import org.waggle.executor.rollout.inference.EpisodeRunner;
 import org.waggle.executor.rollout.inference.InferenceModel;
 import org.waggle.executor.score.evaluator.CombinedEvaluator;
@@ -228,6 +229,10 @@ final class TaskOptions {
 
     boolean statesLength() {
         return isGiven() && sampling.statesLength();
+    }
+
+    LimitKind limitKind() {
+        return sampling.limitKind();
     }
 
     boolean json() {

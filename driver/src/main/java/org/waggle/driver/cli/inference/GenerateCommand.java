@@ -48,6 +48,7 @@ import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.prompt.PromptInspection;
 import org.waggle.executor.prompt.image.ImageMessages;
 import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.rollout.LimitKind;
 import org.waggle.executor.rollout.inference.EpisodeRunner;
 import org.waggle.executor.rollout.inference.InferenceGenerator;
 import org.waggle.executor.rollout.inference.InferenceModel;
@@ -187,15 +188,23 @@ public final class GenerateCommand implements Callable<Integer> {
                     open.policy().spec(),
                     saved.limitsOfTurns().filter(any -> !search.hasLabels()),
                     CompletionLimits.USUAL_TOKENS,
-                    open.remainingContext(problems),
+                    saved.spec().text().maxPositions() - 1,
                     search.areGiven() ? 1 : 0);
             open.generation().ignoredBy(settings).ifPresent(ModelOptions::printHint);
             Seed draws = new Seed(seed).at("generate");
             if (search.areGiven()) {
                 SamplerRunner runner = search.read(open.policy().spec(), settings, samples, draws);
-                List<Sampler.Request> requests = open.requests(
-                        asConversations(problems), samples, runner.sampler().settings(), draws);
-                printSearched(guided(plan, runner.parts(), planner -> runner.run(open.policy(), requests, planner)));
+                LimitKind limit = search.limitKind(open.limit());
+                List<Sampler.Request> requests = open.with(limit)
+                        .requests(
+                                asConversations(problems),
+                                samples,
+                                runner.sampler().settings(),
+                                draws);
+                Function<Sampler.Request, Sampler> fitted =
+                        request -> limit.fitted(runner.sampler(), saved.spec(), request);
+                printSearched(
+                        guided(plan, runner.parts(), planner -> runner.run(open.policy(), requests, fitted, planner)));
             } else if (problems.size() * samples == 1) {
                 stream(open, problems.get(0), settings, draws);
             } else {
@@ -245,7 +254,8 @@ public final class GenerateCommand implements Callable<Integer> {
 
     private InferenceGenerator open(InferenceModel formatted) {
         return InferenceGenerator.open(formatted, gpu.ofThisProcess(), ModelOptions::printHint)
-                .today();
+                .today()
+                .with(sampling.limitKind());
     }
 
     private void play(InferenceModel saved, List<Problem> problems, EnvironmentSpec named, InferencePlan plan) {

@@ -7,6 +7,7 @@ import org.waggle.driver.cli.option.SparkOptions;
 import org.waggle.driver.cli.option.Storages;
 import org.waggle.driver.run.resolve.SamplerSpec;
 import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.rollout.LimitKind;
 import org.waggle.executor.score.SamplerRunner;
 import picocli.CommandLine.Option;
 
@@ -34,9 +35,16 @@ final class SamplerOptions {
         return sampler != null && new SamplerSpec("--sampler", sampler, "", "").hasLabels(Storages.open());
     }
 
+    LimitKind limitKind(LimitKind ofSettings) {
+        return spec().limitKind(Storages.open(), ofSettings);
+    }
+
+    private SamplerSpec spec() {
+        return new SamplerSpec("--sampler", sampler == null ? "plain" : sampler, "--reward", reward);
+    }
+
     /** Reads and validates {@code --sampler} and {@code --reward}; see {@link SamplerSpec#read}. */
     SamplerRunner read(ModelSpec model, SamplingSettings settings, int samples, Seed seed) {
-        return new SamplerSpec("--sampler", sampler == null ? "plain" : sampler, "--reward", reward)
-                .read(new SparkOptions().resolutionContext(), model, settings, samples, seed);
+        return spec().read(new SparkOptions().resolutionContext(), model, settings, samples, seed);
     }
 }

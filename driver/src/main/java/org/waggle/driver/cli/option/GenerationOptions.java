@@ -13,6 +13,7 @@ import org.waggle.driver.run.resolve.EnvironmentSpec;
 import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.policy.ReasoningHabit;
 import org.waggle.executor.model.unread.GenerationSettings;
+import org.waggle.executor.rollout.LimitKind;
 import org.waggle.executor.rollout.inference.EpisodeRunner;
 import org.waggle.executor.rollout.inference.InferenceModel;
 import picocli.CommandLine.Option;
@@ -102,9 +103,7 @@ public final class GenerationOptions {
 
     /** Returns an environment with the limits that suit the settings from {@link #ofEpisodes}. */
     public EnvironmentSpec limited(EnvironmentSpec environment, SamplingSettings settings) {
-        return maxTokens == null
-                ? environment.withUsualLength(settings.maxTokens())
-                : environment.withStatedLength(maxTokens);
+        return environment.withLength(settings.maxTokens(), limitKind());
     }
 
     /**
@@ -118,6 +117,11 @@ public final class GenerationOptions {
     /** Returns whether the user has stated the length. */
     public boolean statesLength() {
         return maxTokens != null;
+    }
+
+    /** Returns whether the length yields to a long prompt. */
+    public LimitKind limitKind() {
+        return statesLength() ? LimitKind.STATED : LimitKind.DEFAULT;
     }
 
     /** Returns whether any sampling option is set. */

@@ -3,6 +3,8 @@ package org.waggle.driver.run.resolve;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.checkpoint.RunFolder;
@@ -12,6 +14,7 @@ import org.waggle.common.recipe.EnvironmentRecipe;
 import org.waggle.common.recipe.EpisodeRecipe;
 import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.recipe.yaml.RecipeKeys;
+import org.waggle.common.recipe.yaml.YamlNode;
 import org.waggle.common.recipe.yaml.YamlPath;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.spi.Environment;
@@ -24,6 +27,8 @@ import org.waggle.driver.train.phase.PhasePlugin;
 import org.waggle.executor.call.python.PythonCode;
 import org.waggle.executor.call.python.WorkerProgram;
 import org.waggle.executor.model.RunFolders;
+import org.waggle.executor.rollout.LimitKind;
+import org.waggle.executor.rollout.episode.EpisodeRoom;
 import org.waggle.executor.rollout.inference.EpisodeRunner;
 import org.waggle.executor.score.environment.PythonEnvironment;
 
@@ -31,9 +36,9 @@ import org.waggle.executor.score.environment.PythonEnvironment;
  * An environment that the user names for use outside a training run.
  *
  * @param run the run that it comes from, whose stored code and tables it uses
- * @param hasContext whether its user or its run has settled {@link EpisodeRecipe#maxContextTokens}
+ * @param room which limits the user has not stated here; those of a run are defaults
  */
-public record EnvironmentSpec(EnvironmentRecipe recipe, Optional<RunFolder> run, Storage storage, boolean hasContext) {
+public record EnvironmentSpec(EnvironmentRecipe recipe, Optional<RunFolder> run, Storage storage, EpisodeRoom room) {
     /**
      * Reads an environment.
      *
@@ -54,7 +59,7 @@ public record EnvironmentSpec(EnvironmentRecipe recipe, Optional<RunFolder> run,
                                     .environment(spec + "/recipe.yaml", runs.recipe(spec), overrides)),
                     Optional.of(runs.open(spec)),
                     context.storage(),
-                    true);
+                    room(key -> false));
         }
         String source = isFile(spec) ? spec : name;
         String yaml = isFile(spec) ? text(context.storage(), spec) : spec;
@@ -62,28 +67,37 @@ public record EnvironmentSpec(EnvironmentRecipe recipe, Optional<RunFolder> run,
         if (read.environment() instanceof Environment.None) {
             throw missing(source);
         }
-        boolean hasContext = YamlPath.at(RecipeReader.parsed(source, yaml), "episodes." + EpisodeRecipe.CONTEXT)
-                .isPresent();
-        return new EnvironmentSpec(read, Optional.empty(), context.storage(), hasContext);
-    }
-
-    /** Returns the environment for a default {@code max-tokens}, which observations must not use up. */
-    public EnvironmentSpec withUsualLength(int maxTokens) {
-        return hasContext ? this : withContext(recipe.episodes().usualContext(maxTokens));
-    }
-
-    /** Returns the environment for a stated {@code max-tokens}, which a run's context must not cut short. */
-    public EnvironmentSpec withStatedLength(int maxTokens) {
-        int own = recipe.episodes().maxContextTokens();
-        return run.isEmpty() || own == 0
-                ? this
-                : withContext(Math.max(own, recipe.episodes().leastContext(maxTokens)));
-    }
-
-    private EnvironmentSpec withContext(int tokens) {
-        EpisodeRecipe limits = recipe.episodes().withContext(tokens);
+        YamlNode given = RecipeReader.parsed(source, yaml);
         return new EnvironmentSpec(
-                new EnvironmentRecipe(recipe.environment(), limits, recipe.engine()), run, storage, true);
+                read,
+                Optional.empty(),
+                context.storage(),
+                room(key -> YamlPath.at(given, key).isPresent()));
+    }
+
+    private static EpisodeRoom room(Predicate<String> isStated) {
+        Function<String, LimitKind> kind =
+                key -> isStated.test("episodes." + key) ? LimitKind.STATED : LimitKind.DEFAULT;
+        return new EpisodeRoom(LimitKind.STATED, kind.apply("max-prompt-tokens"), kind.apply(EpisodeRecipe.CONTEXT));
+    }
+
+    /**
+     * Returns the environment for a {@code max-tokens}. Observations must not use up a default one, and a run's context
+     * must not cut a stated one short.
+     */
+    public EnvironmentSpec withLength(int maxTokens, LimitKind kind) {
+        EpisodeRecipe limits = recipe.episodes();
+        int context = limits.maxContextTokens();
+        if (kind == LimitKind.DEFAULT && run.isEmpty() && room.context() == LimitKind.DEFAULT) {
+            context = limits.usualContext(maxTokens);
+        } else if (kind == LimitKind.STATED && run.isPresent() && context > 0) {
+            context = Math.max(context, limits.leastContext(maxTokens));
+        }
+        return new EnvironmentSpec(
+                new EnvironmentRecipe(recipe.environment(), limits.withContext(context), recipe.engine()),
+                run,
+                storage,
+                room.with(kind));
     }
 
     private static RunException missing(String source) {
@@ -120,7 +134,7 @@ public record EnvironmentSpec(EnvironmentRecipe recipe, Optional<RunFolder> run,
 
     /** Sends the environment's files to the executors and returns a spec for use there. */
     public EnvironmentSpec preparedOn(JavaSparkContext spark) {
-        return new EnvironmentSpec(new ClusterResources(spark, code()).prepare(recipe), run, storage, hasContext);
+        return new EnvironmentSpec(new ClusterResources(spark, code()).prepare(recipe), run, storage, room);
     }
 
     /** Returns the environment's Python code, keyed by its file name in the recipe. */
@@ -140,7 +154,7 @@ public record EnvironmentSpec(EnvironmentRecipe recipe, Optional<RunFolder> run,
                 withTables,
                 PythonEnvironment.class,
                 python -> python.bind(WorkerProgram.of(python, code(python.file()))));
-        return EpisodeRunner.of(recipe, (Environment) bound);
+        return EpisodeRunner.of(recipe, (Environment) bound).with(room);
     }
 
     private PythonCode code(String file) {

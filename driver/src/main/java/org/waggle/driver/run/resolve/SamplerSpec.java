@@ -11,6 +11,7 @@ import org.waggle.common.recipe.RewardRecipe;
 import org.waggle.common.recipe.SamplerFit;
 import org.waggle.common.recipe.resolve.CompletionLimits;
 import org.waggle.common.recipe.resolve.RecipeReader;
+import org.waggle.common.recipe.yaml.YamlPath;
 import org.waggle.common.spi.Component;
 import org.waggle.common.spi.Sampler;
 import org.waggle.common.storage.Storage;
@@ -19,6 +20,7 @@ import org.waggle.driver.train.phase.PhasePlugin;
 import org.waggle.driver.train.phase.RunRules;
 import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.policy.SlotPlanner;
+import org.waggle.executor.rollout.LimitKind;
 import org.waggle.executor.rollout.inference.ComponentModels;
 import org.waggle.executor.score.SamplerRunner;
 import org.waggle.executor.score.ScoreWorker;
@@ -75,6 +77,14 @@ public record SamplerSpec(String samplerName, String sampler, String rewardName,
     /** Returns whether the sampler chooses among labels. */
     public boolean hasLabels(Storage storage) {
         return CompletionLimits.hasLabels(yaml(storage, samplerName, sampler, RecipeReader::parsed));
+    }
+
+    /** Returns the kind of the sampler's limit: that of its default settings, unless it states its own. */
+    public LimitKind limitKind(Storage storage, LimitKind ofSettings) {
+        return YamlPath.at(yaml(storage, samplerName, sampler, RecipeReader::parsed), "settings.max-tokens")
+                        .isPresent()
+                ? LimitKind.STATED
+                : ofSettings;
     }
 
     private static <T> T yaml(Storage storage, String name, String spec, BiFunction<String, String, T> reader) {

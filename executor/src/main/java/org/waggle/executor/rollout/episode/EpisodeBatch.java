@@ -32,22 +32,13 @@ final class EpisodeBatch {
 
     private final Generator generator;
     private final Prompts prompts;
-    private final int maxPromptTokens;
-    private final int maxEpisodeTokens;
     private final Map<IntBuffer, int[]> sharedPrompts = new ConcurrentHashMap<>();
     private final AtomicInteger expected = new AtomicInteger();
     private final CompletableFuture<Boolean> gathered = new CompletableFuture<>();
 
-    EpisodeBatch(Generator generator, Prompts prompts, int maxPromptTokens, int maxEpisodeTokens) {
+    EpisodeBatch(Generator generator, Prompts prompts) {
         this.generator = generator;
         this.prompts = prompts;
-        this.maxPromptTokens = maxPromptTokens;
-        this.maxEpisodeTokens = maxEpisodeTokens;
-    }
-
-    /** Returns the most tokens that a sequence may have, with its prompt. */
-    int maxEpisodeTokens() {
-        return maxEpisodeTokens;
     }
 
     Prompts prompts() {
@@ -55,7 +46,7 @@ final class EpisodeBatch {
     }
 
     /** Opens a sequence; equal prompts can share their prefill. */
-    Generator.Sequence open(int[] prompt) {
+    Generator.Sequence open(int[] prompt, int maxPromptTokens) {
         if (prompt.length > maxPromptTokens) {
             throw RunException.input(
                     "Invalid prompt of an episode: %d tokens (must be at most %d: episodes.max-prompt-tokens, or the"

@@ -33,8 +33,18 @@ import org.waggle.executor.rollout.OpenedTags;
  * @param concurrency episodes that are open at once
  */
 public record Episodes(
-        Guarded<Environment> environment, EpisodeRecipe limits, SamplingSettings settings, int concurrency)
+        Guarded<Environment> environment,
+        EpisodeRecipe limits,
+        SamplingSettings settings,
+        int concurrency,
+        EpisodeRoom room)
         implements GroupSampler {
+    /** Episodes whose limits do not yield to a long prompt. */
+    public Episodes(
+            Guarded<Environment> environment, EpisodeRecipe limits, SamplingSettings settings, int concurrency) {
+        this(environment, limits, settings, concurrency, EpisodeRoom.FIXED);
+    }
+
     /**
      * The result of one episode: its prompt tokens, its completion and, if it could be opened, the environment's
      * episode.
@@ -47,16 +57,24 @@ public record Episodes(
 
     @Override
     public int longestPrompt(ModelSpec model, List<Sampler.Request> requests) {
-        return limits.longestPrompt(model.text().maxPositions(), settings.maxTokens());
+        int longest = requests.stream()
+                .mapToInt(request -> request.prompt().length)
+                .max()
+                .orElse(0);
+        // A default bound is the room for what the environment adds to a request's prompt.
+        return room.widened(limits, longest)
+                .longestPrompt(model.text().maxPositions(), room.turns().needed(settings.maxTokens()));
     }
 
     @Override
     public SlotPlanner.Demand demand(ModelSpec model, List<Sampler.Request> requests) {
-        return new SlotPlanner.Demand(maxSequences(requests), longestPrompt(model, requests), longestEpisode(model));
+        int prompt = longestPrompt(model, requests);
+        return new SlotPlanner.Demand(maxSequences(requests), prompt, longestEpisode(model, prompt));
     }
 
-    private int longestEpisode(ModelSpec model) {
-        return limits.longestEpisode(model.text().maxPositions(), settings.maxTokens());
+    private int longestEpisode(ModelSpec model, int prompt) {
+        return room.widened(limits, prompt - limits.maxPromptTokens())
+                .longestEpisode(model.text().maxPositions(), settings.maxTokens());
     }
 
     @Override
@@ -66,14 +84,10 @@ public record Episodes(
             return true;
         });
         List<Sampler.Request> requests = rollout.requests();
-        EpisodeBatch batch = new EpisodeBatch(
-                rollout.generator(),
-                TokenizerCache.prompts(model),
-                longestPrompt(model, requests),
-                longestEpisode(model));
+        EpisodeBatch batch = new EpisodeBatch(rollout.generator(), TokenizerCache.prompts(model));
         List<Supplier<Played>> episodes = new ArrayList<>();
         requests.forEach(request -> IntStream.range(0, request.samples())
-                .forEach(i -> episodes.add(() -> play(batch, request, request.firstSample() + i))));
+                .forEach(i -> episodes.add(() -> play(model, batch, request, request.firstSample() + i))));
         List<Played> played = batch.run(episodes, concurrency);
         List<Group> sampled = new ArrayList<>();
         int from = 0;
@@ -85,9 +99,16 @@ public record Episodes(
         return sampled;
     }
 
-    private Played play(EpisodeBatch batch, Sampler.Request request, int sample) {
+    private Played play(ModelSpec model, EpisodeBatch batch, Sampler.Request request, int sample) {
+        PolicyAgent.Bounds bounds =
+                new PolicyAgent.Bounds(longestPrompt(model, List.of(request)), prompt -> longestEpisode(model, prompt));
         try (PolicyAgent agent = new PolicyAgent(
-                batch, request.problem(), limits, settings, request.seed().at(sample))) {
+                batch,
+                request.problem(),
+                limits,
+                bounds,
+                settings,
+                request.seed().at(sample))) {
             EpisodeLoop loop = new EpisodeLoop(environment, limits.maxTurns(), agent);
             Trajectory trajectory = loop.run(request.problem(), request.seed().at("environment"), sample);
             int filler = batch.prompts().tokenizer().endOfSequence();

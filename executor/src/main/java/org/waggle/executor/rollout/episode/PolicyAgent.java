@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Action;
 import org.waggle.common.data.Chat;
@@ -25,6 +26,7 @@ final class PolicyAgent implements Agent, AutoCloseable {
     private final EpisodeBatch batch;
     private final Problem problem;
     private final EpisodeRecipe limits;
+    private final Bounds bounds;
     private final SamplingSettings settings;
     private final Seed seed;
     private final List<SampledTurn> turns = new ArrayList<>();
@@ -41,11 +43,26 @@ final class PolicyAgent implements Agent, AutoCloseable {
      */
     record SampledTurn(int[] bridge, Completion sampled) {}
 
+    /**
+     * The most tokens that an episode may have.
+     *
+     * @param prompt in its prompt
+     * @param episode in all, by the length of its prompt
+     */
+    record Bounds(int prompt, IntUnaryOperator episode) {}
+
     /** An agent whose token t of turn k is drawn with {@code seed.at("turn").at(k).at(t)}. */
-    PolicyAgent(EpisodeBatch batch, Problem problem, EpisodeRecipe limits, SamplingSettings settings, Seed seed) {
+    PolicyAgent(
+            EpisodeBatch batch,
+            Problem problem,
+            EpisodeRecipe limits,
+            Bounds bounds,
+            SamplingSettings settings,
+            Seed seed) {
         this.batch = batch;
         this.problem = problem;
         this.limits = limits;
+        this.bounds = bounds;
         this.settings = settings;
         this.seed = seed;
     }
@@ -54,7 +71,7 @@ final class PolicyAgent implements Agent, AutoCloseable {
     public void start(Episode episode, Chat opening) {
         format = new EpisodeFormat(batch.prompts(), opening, problem);
         prompt = format.prompt();
-        sequence = batch.open(prompt);
+        sequence = batch.open(prompt, bounds.prompt());
     }
 
     @Override
@@ -82,7 +99,8 @@ final class PolicyAgent implements Agent, AutoCloseable {
 
     /** Returns the most tokens of all turns and observations together. */
     private int capacity() {
-        return limits.maxContextTokens() == 0 ? settings.maxTokens() : batch.maxEpisodeTokens() - prompt.length;
+        int rest = bounds.episode().applyAsInt(prompt.length) - prompt.length;
+        return limits.maxContextTokens() == 0 ? Math.min(rest, settings.maxTokens()) : rest;
     }
 
     private int[] bridge(List<Observation> observations) {
@@ -91,15 +109,7 @@ final class PolicyAgent implements Agent, AutoCloseable {
     }
 
     private SamplingSettings within(int room) {
-        int tokens = limits.maxTurnTokens() > 0 ? Math.min(room, limits.maxTurnTokens()) : room;
-        return new SamplingSettings(
-                settings.temperature(),
-                settings.topK(),
-                settings.topP(),
-                settings.minP(),
-                Math.min(settings.minTokens(), tokens),
-                tokens,
-                settings.stop());
+        return settings.within(limits.maxTurnTokens() > 0 ? Math.min(room, limits.maxTurnTokens()) : room);
     }
 
     @Override

@@ -20,6 +20,7 @@ import org.waggle.executor.model.policy.SlotPlanner;
 import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.rollout.CollectedRollout;
 import org.waggle.executor.rollout.GroupSampler;
+import org.waggle.executor.rollout.episode.EpisodeRoom;
 import org.waggle.executor.rollout.episode.Episodes;
 
 /**
@@ -27,8 +28,19 @@ import org.waggle.executor.rollout.episode.Episodes;
  *
  * @param environment bound to its code and data
  */
-public record EpisodeRunner(Guarded<Environment> environment, EpisodeRecipe limits) implements Serializable {
+public record EpisodeRunner(Guarded<Environment> environment, EpisodeRecipe limits, EpisodeRoom room)
+        implements Serializable {
     private static final int MAX_TOKENS = 1024;
+
+    /** A runner whose limits do not yield to a long prompt. */
+    public EpisodeRunner(Guarded<Environment> environment, EpisodeRecipe limits) {
+        this(environment, limits, EpisodeRoom.FIXED);
+    }
+
+    /** Returns a copy in which other limits yield to a long prompt. */
+    public EpisodeRunner with(EpisodeRoom other) {
+        return new EpisodeRunner(environment, limits, other);
+    }
 
     /**
      * Returns the runner of an environment.
@@ -72,7 +84,7 @@ public record EpisodeRunner(Guarded<Environment> environment, EpisodeRecipe limi
     }
 
     /** Validates that a completion of the maximum length does not fill the model's context. */
-    static void requireRoomForPrompt(ModelSpec model, SamplingSettings settings) {
+    public static void requireRoomForPrompt(ModelSpec model, SamplingSettings settings) {
         int positions = model.text().maxPositions();
         Check.that(
                 settings.maxTokens() < positions,
@@ -86,13 +98,15 @@ public record EpisodeRunner(Guarded<Environment> environment, EpisodeRecipe limi
      * each sized for the longest episode allowed.
      */
     public GroupSampler sampler(ModelSpec model, SamplingSettings settings, SlotPlanner slots) {
+        return sampler(model, settings, slots, List.of());
+    }
+
+    private GroupSampler sampler(
+            ModelSpec model, SamplingSettings settings, SlotPlanner slots, List<Sampler.Request> requests) {
         validate(model, settings);
-        int positions = model.text().maxPositions();
-        SlotPlanner.Demand unlimited = new SlotPlanner.Demand(
-                Integer.MAX_VALUE,
-                limits.longestPrompt(positions, settings.maxTokens()),
-                limits.longestEpisode(positions, settings.maxTokens()));
-        return new Episodes(environment, limits, settings, slots.slots(model.shape(), unlimited));
+        SlotPlanner.Demand each = new Episodes(environment, limits, settings, 1, room).demand(model, requests);
+        SlotPlanner.Demand unlimited = new SlotPlanner.Demand(Integer.MAX_VALUE, each.promptTokens(), each.tokens());
+        return new Episodes(environment, limits, settings, slots.slots(model.shape(), unlimited), room);
     }
 
     /** Returns the episodes, [requests][samples]. A failed one has {@link Completion#EPISODE_FAILURE}. */
@@ -106,7 +120,7 @@ public record EpisodeRunner(Guarded<Environment> environment, EpisodeRecipe limi
     /** As {@link #run}, with a group for each request. */
     public List<Group> groups(
             OpenPolicy policy, List<Sampler.Request> requests, SamplingSettings settings, SlotPlanner slots) {
-        GroupSampler sampler = sampler(policy.spec(), settings, slots);
+        GroupSampler sampler = sampler(policy.spec(), settings, slots, requests);
         int episodes = requests.stream().mapToInt(Sampler.Request::samples).sum();
         if (episodes == 0) {
             return List.of();

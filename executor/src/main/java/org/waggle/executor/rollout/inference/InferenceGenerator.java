@@ -17,13 +17,15 @@ import org.waggle.executor.model.policy.OpenPolicy;
 import org.waggle.executor.model.policy.SlotPlanner;
 import org.waggle.executor.model.unread.GenerationSettings;
 import org.waggle.executor.rollout.CollectedRollout;
+import org.waggle.executor.rollout.LimitKind;
 
 /**
  * Generates completions in this process, without Spark. Closing it closes the model.
  *
  * @param policy the open model
+ * @param limit whether {@code max-tokens} yields to a long prompt
  */
-public record InferenceGenerator(OpenPolicy policy) implements AutoCloseable {
+public record InferenceGenerator(OpenPolicy policy, LimitKind limit) implements AutoCloseable {
     /**
      * Opens a language model on all CPU cores, or on a GPU. It samples with the model's {@link InferenceModel#rules}.
      *
@@ -34,26 +36,22 @@ public record InferenceGenerator(OpenPolicy policy) implements AutoCloseable {
         model.requireLanguageModel();
         model.model().hints().forEach(hints);
         return new InferenceGenerator(
-                model.open(gpu, Runtime.getRuntime().availableProcessors()).with(model.rules()));
+                model.open(gpu, Runtime.getRuntime().availableProcessors()).with(model.rules()), LimitKind.STATED);
     }
 
     /** Returns a generator for the same model whose chat template uses the current date. */
     public InferenceGenerator today() {
-        return new InferenceGenerator(policy.today());
+        return new InferenceGenerator(policy.today(), limit);
+    }
+
+    /** Returns a generator for the same model with another kind of limit. */
+    public InferenceGenerator with(LimitKind kind) {
+        return new InferenceGenerator(policy, kind);
     }
 
     /** Returns the model's default generation settings. */
     public GenerationSettings generation() {
         return GenerationSettings.of(policy.spec().files());
-    }
-
-    /** Returns the context length minus the length of the longest prompt. */
-    public int remainingContext(List<Problem> problems) {
-        return policy.spec().text().maxPositions()
-                - problems.stream()
-                        .mapToInt(problem -> policy.prompts().tokens(problem).length)
-                        .max()
-                        .orElse(0);
     }
 
     /** Samples completions, [problems][samples], in the order of the problems. */
@@ -95,7 +93,12 @@ public record InferenceGenerator(OpenPolicy policy) implements AutoCloseable {
             Seed seed,
             SlotPlanner slots,
             UnaryOperator<DecodingSession> around) {
-        return CollectedRollout.of(policy, requests(problems, samples, settings, seed), settings, slots, around);
+        return CollectedRollout.of(
+                policy,
+                requests(problems, samples, settings, seed),
+                request -> limit.fitted(settings, policy.spec(), request),
+                slots,
+                around);
     }
 
     /** Returns a request for each problem, and validates that its prompt fits. */
@@ -112,7 +115,7 @@ public record InferenceGenerator(OpenPolicy policy) implements AutoCloseable {
         int[] tokens = policy.prompts().tokens(problem);
         EpisodeRunner.requireRoomForPrompt(policy.spec(), settings);
         int positions = policy.spec().text().maxPositions();
-        int room = positions - settings.maxTokens();
+        int room = positions - limit.needed(settings.maxTokens());
         if (tokens.length == 0 || tokens.length > room) {
             throw RunException.input(
                     "Invalid prompt: '%s' has %d tokens (must be 1 to %d: the model's context length"
