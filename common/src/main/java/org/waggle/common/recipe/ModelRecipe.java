@@ -13,6 +13,9 @@ import org.waggle.common.spi.Resource;
 
 /** Where a model comes from. */
 public sealed interface ModelRecipe extends Serializable {
+    /** Matches the full hash of a Hub commit, to which a stored recipe pins the name of a model. */
+    String COMMIT = "[0-9a-f]{40}";
+
     /** Returns the prompt format; plain text by default. */
     default PromptRecipe prompts() {
         return new PromptRecipe.Plain();

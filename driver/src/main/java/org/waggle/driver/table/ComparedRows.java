@@ -21,6 +21,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.driver.dataset.label.LabelType;
 import org.waggle.driver.dataset.label.Mismatch;
 import org.waggle.driver.dataset.schema.BadRow;
+import org.waggle.driver.observe.paired.RowChanges;
 import org.waggle.driver.table.scorecard.ScoredRow;
 import org.waggle.driver.table.scorecard.ScoredRow.Fault;
 
@@ -146,7 +147,7 @@ record ComparedRows(Broadcast<RowRewards> scorer, Broadcast<List<RowRewards.Writ
         scored.channels().forEach((name, channel) -> {
             scores.put(name, channel.values()[0]);
             new LoggedMetrics(channel.remarks().get(0).metrics()).means().forEach((metric, value) -> {
-                if (metric.matches(ScoredRow.FIELD + ".+/(precision|recall)")) {
+                if (RowChanges.FIELD.matcher(metric).matches()) {
                     scores.putIfAbsent(metric, value);
                 }
             });

@@ -3,6 +3,7 @@ package org.waggle.driver.table;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -12,16 +13,21 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.types.StructType;
 import org.waggle.common.checkpoint.Lease;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.catalog.MethodKeywords;
+import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.recipe.yaml.RecipeWriter;
+import org.waggle.common.spi.Task;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Log;
 import org.waggle.common.warning.Warning;
+import org.waggle.driver.dataset.label.LabelType;
 import org.waggle.driver.dataset.scan.Scans;
+import org.waggle.driver.dataset.source.LabelColumn;
 import org.waggle.driver.observe.metrics.MetricsLine;
 import org.waggle.driver.observe.progress.ProgressDisplay.Surface;
 import org.waggle.driver.observe.progress.RunConsole;
@@ -46,7 +52,10 @@ import org.waggle.driver.train.context.StopSignal;
 import org.waggle.driver.train.context.Termination;
 import org.waggle.driver.train.phase.PhasePlugin;
 import org.waggle.executor.host.hub.CacheUse;
+import org.waggle.executor.model.DeferredWeights;
+import org.waggle.executor.model.DriverSnapshots;
 import org.waggle.executor.model.RunFolders;
+import org.waggle.executor.prompt.task.RowTask;
 
 /**
  * Trains in a Spark session that the caller owns.
@@ -111,6 +120,29 @@ public record TableTraining(String recipe, List<String> overrides, String run, S
         List<String> all = new ArrayList<>(List.of("--implied task.type=table", "--implied task.name=" + view));
         all.addAll(overrides);
         return new TableTraining(recipe, all, run, source);
+    }
+
+    /**
+     * Returns the type of the labels that the model would have after training on a table of this schema, by resolving
+     * the recipe without rows or weights. Where that fails, it is the type of the column {@code label}, if any.
+     */
+    public Optional<LabelType> labelType(SparkSession spark, StructType schema, String label) {
+        Storage storage = HadoopSettings.storage(spark);
+        RecipeReader reader = new RecipeReader(
+                PhasePlugin.components(),
+                new RunResolutionContext(storage, spark.sparkContext().getConf()));
+        try (TableViews views = new TableViews(spark)) {
+            List<String> all = on(spark.createDataFrame(List.<Row>of(), schema), views).overrides;
+            Task task = DeferredWeights.during(
+                    new DriverSnapshots(storage),
+                    any -> reader.read("recipe", recipe, all).task());
+            return Optional.of(task instanceof RowTask rows ? rows.labelType() : "")
+                    .filter(ddl -> !ddl.isEmpty())
+                    .map(LabelType::parse);
+        } catch (RunException e) {
+            // The rows may show the roles that types do not, and training reports any other fault.
+            return new LabelColumn(label, null).declared(schema);
+        }
     }
 
     /** Rejects a table with duplicate column names, as a join can produce. Spark cannot select such columns. */

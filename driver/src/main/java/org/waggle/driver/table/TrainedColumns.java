@@ -1,9 +1,6 @@
 package org.waggle.driver.table;
 
 import org.apache.spark.sql.types.StructType;
-import org.waggle.common.recipe.resolve.NamedColumns;
-import org.waggle.driver.dataset.source.TableSchemaInference;
-import org.waggle.executor.prompt.task.RowTask;
 
 /**
  * Chooses the default input and output columns for batch inference. The input defaults to the prompt column that the
@@ -42,13 +39,5 @@ public final class TrainedColumns {
      */
     static String written(TableColumns result) {
         return result.isFree("prediction") && !result.isFree("answer" + TableModel.REASON) ? "answer" : "prediction";
-    }
-
-    /** Returns the label that SFT takes from a table if only its input is named; empty for none. */
-    public static String usualLabel(StructType schema, String input) {
-        NamedColumns named = new NamedColumns(input, NamedColumns.USUAL_LABEL, NamedColumns.Label.USUAL_TARGET);
-        String answer =
-                TableSchemaInference.columns(schema, TableRoles.PATH, named).getOrDefault(RowTask.ANSWER, "");
-        return answer.equalsIgnoreCase(NamedColumns.USUAL_LABEL) ? answer : "";
     }
 }

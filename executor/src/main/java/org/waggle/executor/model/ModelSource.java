@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.ModelRecipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
 import org.waggle.common.weights.WeightFiles;
@@ -32,7 +33,8 @@ import org.waggle.executor.model.unread.UnreadParts;
 public record ModelSource(Storage storage, Path path, Optional<HubId> hub, String baseRevision) {
     private static final int LISTED_FILES = 1000;
     private static final String BASE = "#base=";
-    private static final Pattern NAME = Pattern.compile("(.*?)(?:" + BASE + "([0-9a-f]{40}))?\\z", Pattern.DOTALL);
+    private static final Pattern NAME =
+            Pattern.compile("(.*?)(?:" + BASE + "(" + ModelRecipe.COMMIT + "))?\\z", Pattern.DOTALL);
 
     /**
      * Matches paths in commonly named local folders. A missing model with such a path is treated as a typo, and is not

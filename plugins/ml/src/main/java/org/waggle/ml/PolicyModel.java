@@ -45,6 +45,10 @@ public final class PolicyModel extends ColumnParams implements DefaultParamsWrit
     private final Param<String> environment;
     private boolean wasSavedWithEnvironment;
     private transient @Nullable Loaded loaded;
+    private transient @Nullable Opened described;
+
+    /** The model that schemas are taken from. It is kept, since opening a run's model verifies all its weights. */
+    private record Opened(String files, TableModel model) {}
 
     /** A backup of a loaded model's weights. It is valid only while the model's {@code source} param is unchanged. */
     private record Loaded(String source, ModelBackup backup) {}
@@ -350,17 +354,26 @@ public final class PolicyModel extends ColumnParams implements DefaultParamsWrit
                 ? ResultSchemas.played(schema, input(schema), output, draws())
                 : ResultSchemas.answered(schema, input(schema), output, draws());
         return isDefined(source)
-                ? TypedPredictions.of(
-                                TableModel.open(SparkSession.active(), files()).model())
+                ? TypedPredictions.of(described().model())
                         .map(typed -> typed.schema(texts, output))
                         .orElse(texts)
                 : texts;
+    }
+
+    private TableModel described() {
+        Opened known = described;
+        if (known == null || !known.files().equals(files()) || known.model().isOutdated(SparkSession.active())) {
+            known = new Opened(files(), TableModel.open(SparkSession.active(), files()));
+            described = known;
+        }
+        return known.model();
     }
 
     @Override
     public PolicyModel copy(ParamMap extra) {
         PolicyModel copy = defaultCopy(extra);
         copy.loaded = loaded;
+        copy.described = described;
         copy.wasSavedWithEnvironment = wasSavedWithEnvironment;
         return copy.setParent(parent());
     }

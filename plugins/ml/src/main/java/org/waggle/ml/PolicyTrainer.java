@@ -19,11 +19,10 @@ import org.apache.spark.ml.util.MLReader;
 import org.apache.spark.ml.util.MLWriter;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
-import org.waggle.common.recipe.catalog.MethodKeywords;
 import org.waggle.common.storage.Json;
-import org.waggle.driver.dataset.source.LabelColumn;
 import org.waggle.driver.run.resolve.EnvironmentSpec;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.Versions;
@@ -310,20 +309,10 @@ public final class PolicyTrainer extends Estimator<PolicyModel> implements Defau
         StructType texts = getOrDefault(inputCol).isEmpty()
                 ? schema.add(output, DataTypes.StringType).add(output + TableModel.REASON, DataTypes.StringType)
                 : ResultSchemas.answered(schema, getOrDefault(inputCol), output, RowSampling.one(0));
-        return new LabelColumn(target(schema), null)
-                .declared(schema)
+        return new TableTraining(getOrDefault(recipe), overrides(), getOrDefault(run))
+                .labelType(SparkSession.active(), schema, getOrDefault(labelCol))
                 .map(type -> new TypedPredictions(type).schema(texts, output))
                 .orElse(texts);
-    }
-
-    /** Returns the column of labels that the model will learn to write, as far as the params show; empty for none. */
-    private String target(StructType schema) {
-        MethodKeywords methods = TableTraining.keywords();
-        String phase = methods.methods().contains(getOrDefault(method)) ? methods.phaseType(getOrDefault(method)) : "";
-        if (!getOrDefault(labelCol).isEmpty() || getOrDefault(inputCol).isEmpty() || !phase.equals("sft")) {
-            return phase.equals("labelled") ? "" : getOrDefault(labelCol);
-        }
-        return TrainedColumns.usualLabel(schema, getOrDefault(inputCol));
     }
 
     @Override

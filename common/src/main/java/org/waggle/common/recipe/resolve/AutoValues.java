@@ -40,7 +40,7 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
             case WEIGHTS -> Optional.of(weights(key));
             case TRAINED_WEIGHTS -> trainedWeights().or(() -> Optional.of(weights(key)));
             case FORMAT -> path(key).map(path -> plain(dataContext().format(path), key));
-            case COLUMNS -> columns(key);
+            case COLUMNS -> columns(key).map(roles -> LabelChoices.withLabel(roles, key.record()));
             case LABEL_TYPE -> Optional.of(text(new LabelChoices(this, key).type(), key));
             case LABEL_MAPS -> Optional.of(texts(new LabelChoices(this, key).maps(), key));
             case HELD_OUT -> Optional.of(heldOut(key));
@@ -285,7 +285,9 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
 
     private String best() {
         List<String> evaluators = names("evaluators").stream().sorted().toList();
-        if (evaluators.isEmpty()) {
+        // In SFT, a few held-out rows measure the loss more finely than the accuracy of its default reward.
+        if (evaluators.isEmpty()
+                || node("rewards.label").map(YamlNode::origin).equals(Optional.of(YamlNode.Origin.DEFAULT))) {
             return "";
         }
         String path = "evaluators." + evaluators.get(0);

@@ -112,7 +112,9 @@ final class DefaultKeys {
                     ? key.defaultValue().orElse(null)
                     : key.defaultValue().map(rest -> over(type, explicit, rest)).orElse(explicit);
             if (value != null) {
-                mapping.values().put(key.name(), filled(type, value, location));
+                YamlNode filled = filled(type, value, location);
+                boolean isColumns = key.choice().equals(Optional.of(Choice.COLUMNS));
+                mapping.values().put(key.name(), isColumns ? LabelChoices.withLabel(filled, mapping) : filled);
             }
         }
     }

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.ModelRecipe;
 import org.waggle.common.recipe.migration.RecipeMigration;
 import org.waggle.common.recipe.yaml.RecordReader;
 import org.waggle.common.recipe.yaml.YamlNode;
@@ -82,7 +83,7 @@ record KeptValues(BegunRun run, Optional<YamlNode> stored, Optional<YamlNode> gi
     private boolean isPinned(YamlNode own) {
         return own instanceof YamlNode.Scalar name
                 && stored.orElse(null) instanceof YamlNode.Scalar then
-                && then.text().matches(Pattern.quote(name.text()) + "@\\p{XDigit}{40}");
+                && then.text().matches(Pattern.quote(name.text()) + "@" + ModelRecipe.COMMIT);
     }
 
     private KeptValues below(String step) {

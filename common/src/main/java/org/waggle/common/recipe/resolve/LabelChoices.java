@@ -21,7 +21,7 @@ record LabelChoices(AutoValues recipe, Undecided key) {
 
     NamedColumns named() {
         String input = stated("input-col");
-        String label = stated("label-col").replace("`", "");
+        String label = statedLabel(key.record());
         if (!label.isEmpty() || input.isEmpty()) {
             return new NamedColumns(input, label, hasPhase("labelled") ? Label.RATING : Label.TARGET);
         }
@@ -68,6 +68,28 @@ record LabelChoices(AutoValues recipe, Undecided key) {
         return roles;
     }
 
+    /**
+     * Gives a task's {@code label-col} a role in its columns, unless it has one. Beside a completion, it rates that.
+     */
+    static YamlNode withLabel(YamlNode columns, YamlNode task) {
+        String label = statedLabel(task);
+        if (!label.isEmpty()
+                && columns instanceof YamlNode.Mapping roles
+                && StoredPrompts.columns(Optional.of(roles)).values().stream().noneMatch(label::equalsIgnoreCase)) {
+            String place = YamlPath.nearest(task, "label-col").place();
+            roles.values()
+                    .put(
+                            roles.values().containsKey(COMPLETION) ? "label" : ANSWER,
+                            new YamlNode.Scalar(label, true, place));
+        }
+        return columns;
+    }
+
+    /** As in Spark SQL, backticks may quote the name. */
+    private static String statedLabel(YamlNode task) {
+        return YamlPath.text(task, "label-col").replace("`", "");
+    }
+
     /** Returns the type in Spark's DDL, once the columns are resolved; empty if the model writes plain text. */
     String type() {
         Map<String, String> columns = columns();
@@ -91,16 +113,20 @@ record LabelChoices(AutoValues recipe, Undecided key) {
                 .orElse(List.of());
     }
 
+    /** Returns whether the run is SFT that has labels, and no reward with which to report its accuracy. */
+    boolean lacksReward() {
+        return !recipe.at("task.label-type").orElse("").isEmpty()
+                && recipe.node("task.columns.answer").isPresent()
+                && recipe.at(recipe.lastPhase() + ".type").equals(Optional.of("sft"))
+                && recipe.names("rewards").isEmpty();
+    }
+
     private Optional<String> label(Map<String, String> columns) {
-        NamedColumns named = named();
-        boolean hasRole = columns.values().stream().anyMatch(named.label()::equalsIgnoreCase);
-        String answer = named.meaning() == Label.USUAL_TARGET || named.label().isEmpty() || hasRole
-                ? columns.getOrDefault(ANSWER, "")
-                : named.label();
+        String answer = columns.getOrDefault(ANSWER, "");
         // The label of a multiple-choice question becomes a letter.
         boolean isWritten = columns.keySet().stream()
                 .noneMatch(role -> role.equals(COMPLETION) || role.startsWith("prompt_choice"));
-        return Optional.of(named.label())
+        return Optional.of(named().label())
                 .filter(label -> !label.isEmpty())
                 .or(this::trainedLabel)
                 .filter(label -> isWritten && label.equalsIgnoreCase(answer.strip()))
@@ -108,13 +134,7 @@ record LabelChoices(AutoValues recipe, Undecided key) {
     }
 
     private Map<String, String> columns() {
-        Map<String, String> columns = new TreeMap<>();
-        if (key.record().values().get("columns") instanceof YamlNode.Mapping roles) {
-            roles.values()
-                    .forEach((role, column) ->
-                            columns.put(role, column instanceof YamlNode.Scalar name ? name.text() : ""));
-        }
-        return columns;
+        return StoredPrompts.columns(YamlPath.child(key.record(), "columns"));
     }
 
     private Optional<TrainedFormat> trained() {

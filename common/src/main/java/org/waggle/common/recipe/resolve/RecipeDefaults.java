@@ -21,6 +21,7 @@ import org.waggle.common.recipe.yaml.RecordReader;
 import org.waggle.common.recipe.yaml.YamlNode;
 import org.waggle.common.recipe.yaml.YamlPath;
 import org.waggle.common.recipe.yaml.YamlText;
+import org.waggle.common.spi.Reward;
 
 /**
  * Resolves a recipe by filling in defaults and {@code auto} keys.
@@ -56,7 +57,6 @@ record RecipeDefaults(RecipeSchema schema, RecordReader records, ResolutionConte
         List<String> partlyStated = inherited.partlyStated();
         complete(Recipe.class, recipe, "", recipe);
         partlyStated.forEach(inherited::complete);
-        measureLabels(recipe);
         followGpusInPrecision(recipe);
         followAutomaticLanes(recipe);
         new CompletionLengths(choices, settings.of(Setting.MAX_TOKENS).map(SetOption::value)).adjust();
@@ -69,23 +69,6 @@ record RecipeDefaults(RecipeSchema schema, RecordReader records, ResolutionConte
         NodeInheritance.fill(recipe);
         Type type = RecipeSchema.key(Recipe.class, NODES).component().getGenericType();
         YamlPath.child(recipe, NODES).ifPresent(filled -> complete(type, filled, NODES, recipe));
-    }
-
-    /**
-     * Gives SFT that has labels and no reward the one that compares replies with them, so that it reports its accuracy.
-     * The loss still chooses the best checkpoint, since a few held-out rows measure it more finely.
-     */
-    private void measureLabels(YamlNode.Mapping recipe) {
-        AutoValues choices = new AutoValues(recipe, schema, records, context);
-        boolean hasLabels = !YamlPath.text(recipe, "task.label-type").isEmpty()
-                && choices.node("task.columns.answer").isPresent();
-        boolean endsInSft = choices.at(choices.lastPhase() + ".type").equals(Optional.of("sft"));
-        if (hasLabels && endsInSft && choices.names("rewards").isEmpty() && choices.wasDecided("evaluators")) {
-            String place = Term.DEFAULT_OF.of("rewards");
-            recipe.values().put("rewards", ShortForms.map("label", new YamlNode.Scalar("json", false, place)));
-            recipe.values().remove("evaluators");
-            complete(Recipe.class, recipe, "", recipe);
-        }
     }
 
     /** A GPU without bfloat16 computes in float32 in any case, and the memory plan must count that. */
@@ -163,6 +146,13 @@ record RecipeDefaults(RecipeSchema schema, RecordReader records, ResolutionConte
         AutoValues choices = new AutoValues(recipe, schema, records, context);
         while (!keys.undecided().isEmpty()) {
             Undecided next = keys.undecided().remove();
+            if (next.choice() == Choice.EVALUATORS && new LabelChoices(choices, next).lacksReward()) {
+                // Last, so that no default of training follows a reward that only evaluates.
+                YamlNode json = new YamlNode.Scalar("json", false, Term.DEFAULT_OF.of("rewards"));
+                next.record()
+                        .values()
+                        .put("rewards", ShortForms.map("label", keys.filled(Reward.class, json, "rewards.label")));
+            }
             Optional<YamlNode> decided = choices.of(next);
             if (decided.isEmpty()) {
                 next.record().values().remove(next.key());

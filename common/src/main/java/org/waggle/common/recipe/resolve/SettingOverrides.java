@@ -90,13 +90,13 @@ final class SettingOverrides {
         }
     }
 
-    /** Returns the paths of a key that names a column in the phases whose own task is the run's. */
+    /** Returns the paths of a key of the run's task in the phases whose own task is the same. */
     private static List<String> copiesOfTask(String key, YamlNode root) {
         Function<String, Optional<String>> task =
                 path -> YamlPath.at(root, path).map(YamlText::sorted);
         return IntStream.range(0, YamlPath.items(root, PHASES).size())
                 .mapToObj(index -> "%s[%d].".formatted(PHASES, index))
-                .filter(phase -> key.endsWith("-col")
+                .filter(phase -> key.startsWith("task.")
                         && task.apply(phase + "task")
                                 .filter(own -> task.apply("task").equals(Optional.of(own)))
                                 .isPresent())

@@ -79,9 +79,12 @@ public final class StoredPrompts {
 
     /** Returns {@code task.columns} of a recipe, by role; empty for a task without columns. */
     public static Map<String, String> columns(String source, String yaml) {
+        return columns(YamlPath.at(RecipeReader.parsed(source, yaml), "task.columns"));
+    }
+
+    static Map<String, String> columns(Optional<YamlNode> node) {
         Map<String, String> columns = new TreeMap<>();
-        if (entry(RecipeReader.parsed(source, yaml), "task", "columns").orElse(null)
-                instanceof YamlNode.Mapping roles) {
+        if (node.orElse(null) instanceof YamlNode.Mapping roles) {
             roles.values()
                     .forEach((role, column) ->
                             columns.put(role, (String) ScalarReader.read(String.class, column, role)));

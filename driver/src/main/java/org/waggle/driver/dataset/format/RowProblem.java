@@ -142,12 +142,13 @@ public record RowProblem(
     }
 
     private static String text(RoleValues row, JsonNode answer) throws BadRow {
-        String text = row.extracted(RowTask.ANSWER, RowValues.shown(answer));
-        if (!row.settings().hasTypedAnswers() || text.isBlank()) {
-            return text;
-        }
-        JsonNode label = row.settings().extract().containsKey(RowTask.ANSWER) ? new TextNode(text) : answer;
-        return LabelType.parse(row.settings().labelType()).text(label, row.column(RowTask.ANSWER));
+        JsonNode label = row.settings().extract().containsKey(RowTask.ANSWER)
+                ? new TextNode(row.extracted(RowTask.ANSWER, RowValues.shown(answer)))
+                : answer;
+        return row.settings().hasTypedAnswers()
+                        && !(label.isTextual() && label.asText().isBlank())
+                ? LabelType.parse(row.settings().labelType()).text(label, row.column(RowTask.ANSWER))
+                : RowValues.shown(label);
     }
 
     /** Returns the row's additional values for reward functions, keyed by column role. */

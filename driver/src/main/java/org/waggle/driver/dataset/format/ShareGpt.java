@@ -5,11 +5,17 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.executor.prompt.task.RowTask;
 
 /** ShareGPT: conversations whose messages have {@code value}, and name the speaker in {@code from} or {@code role}. */
 record ShareGpt() implements DatasetFormat {
+    /** Matches the names of the user, as group 1, and of the assistant. */
+    static final Pattern SPEAKER =
+            Pattern.compile("(?i)(human|user)|(chat)?gpt|assistant|bing|bard|bot|model|function_call");
+
     private static final String FROM = "from";
     private static final String VALUE = "value";
 
@@ -52,10 +58,11 @@ record ShareGpt() implements DatasetFormat {
     }
 
     private static String role(String speaker, String column) throws BadRow {
+        Matcher known = SPEAKER.matcher(speaker);
+        if (known.matches()) {
+            return known.group(1) == null ? RowMessages.ASSISTANT : RowMessages.USER;
+        }
         return switch (speaker) {
-            case "human", "user" -> RowMessages.USER;
-            case "gpt", "chatgpt", "assistant", "bing", "bard", "bot", "model", "function_call" ->
-                RowMessages.ASSISTANT;
             case "system" -> RowMessages.SYSTEM;
             case "observation", "tool", "function", "function_response" -> "tool";
             default ->

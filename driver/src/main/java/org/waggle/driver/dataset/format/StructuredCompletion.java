@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.executor.prompt.task.RowTask;
@@ -25,16 +24,13 @@ public final class StructuredCompletion {
             RowTask.REJECTED,
             ReservedExtra.REJECTED);
 
-    private static final Pattern SPEAKER =
-            Pattern.compile("(?i)assistant|(chat)?gpt|bot|model|function_call|user|human");
-
     private StructuredCompletion() {}
 
     /** Whether a value is an object to write as JSON, and no message. A record may have a field such as role. */
     public static boolean isRecord(JsonNode value) {
         String speaker = value.path(value.has(RowMessages.ROLE) ? RowMessages.ROLE : "from")
                 .asText();
-        boolean isMessage = SPEAKER.matcher(speaker).matches()
+        boolean isMessage = ShareGpt.SPEAKER.matcher(speaker).matches()
                 || (value.has(RowMessages.CONTENT) && (value.has(RowMessages.ROLE) || hasMoreThanText(value)))
                 || RowValues.names(value).stream().allMatch(TEXT::contains);
         return value.isObject() && !isMessage;

@@ -1,6 +1,7 @@
 package org.waggle.driver.dataset.source;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.Suppliers;
 import java.io.Serializable;
 import java.util.Iterator;
 import java.util.List;
@@ -8,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
@@ -106,10 +108,11 @@ public record LabelColumn(String path, @Nullable LabelType trained) implements S
         if (hasNames(ClassLabels.of(table.schema()))) {
             return new LabelType(DataTypes.StringType);
         }
-        Found found = found(table.select(labels.columns().toArray(Column[]::new)), labels.decoder());
-        return trained != null && found.fit()
+        Supplier<Found> found =
+                Suppliers.memoize(() -> found(table.select(labels.columns().toArray(Column[]::new)), labels.decoder()));
+        return trained != null && found.get().fit()
                 ? trained
-                : declared(table.schema()).orElseGet(() -> checked(found.type()));
+                : declared(table.schema()).orElseGet(() -> checked(found.get().type()));
     }
 
     private boolean hasNames(ClassLabels classes) {

@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
-import org.waggle.common.checkpoint.CheckpointStore;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
@@ -12,13 +11,11 @@ import org.waggle.common.data.Split;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.RunWarning;
-import org.waggle.driver.observe.metrics.CodeVersion;
 import org.waggle.driver.observe.metrics.MetricsLine;
 import org.waggle.driver.observe.metrics.RunVerdict;
 import org.waggle.driver.observe.progress.ClosingSummary;
 import org.waggle.driver.observe.progress.ClosingSummary.Effort;
 import org.waggle.driver.report.Trials;
-import org.waggle.driver.run.session.Handover;
 import org.waggle.driver.run.session.Session;
 import org.waggle.driver.train.recovery.ResumeHint;
 import org.waggle.driver.train.store.EvaluationTable;
@@ -33,9 +30,8 @@ public record FinalReport(Recipe recipe, RunFolder folder, List<RunWarning> warn
         Split split = session.context().recipe().task().size(Split.HELD_OUT) > 0 ? Split.HELD_OUT : Split.TRAIN;
         Problem example =
                 session.context().task().call("problem 0", it -> it.problem(new Seed(recipe.seed()), split, 0));
-        List<MetricsLine> logged = CodeVersion.comparable(Reports.withInitial(session.storage(), folder, lines));
-        Handover handover = new Handover(recipe, new CheckpointStore(session.storage(), folder.checkpoints()));
-        List<MetricsLine> all = handover.withoutUndone(logged);
+        List<MetricsLine> all =
+                Reports.judged(session.storage(), folder, Reports.withInitial(session.storage(), folder, lines));
         ResumeHint resume = ResumeHint.of(folder, session.context().spark());
         Stream<String> verdict = RunVerdict.at(result, all, new EvaluationTable(session.storage(), folder)).stream()
                 .flatMap(found -> Stream.concat(

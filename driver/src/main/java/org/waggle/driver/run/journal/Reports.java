@@ -121,10 +121,6 @@ public final class Reports {
                         + store.folder(last.resultStep()).getName())
                 .orElse("");
         List<MetricsLine> all = withInitial(storage, folder, lines);
-        // The report has to do without the recipe's components.
-        boolean isAutomatic =
-                "auto".equals(RecipeKeys.of(folder.recipe().toString(), recipe).get("checkpoints.result"));
-        List<MetricsLine> judged = isAutomatic ? new Handover(all, store).withoutUndone(all) : all;
         Stream<Map.Entry<Integer, String>> hints =
                 all.stream().flatMap(line -> line.hints().stream().map(hint -> Map.entry(line.step(), hint)));
         return ReportPage.html(new ReportData(
@@ -132,7 +128,7 @@ public final class Reports {
                 redacted,
                 placement,
                 checkpoint,
-                change(latest, judged, new EvaluationTable(storage, folder)),
+                change(latest, judged(storage, folder, all), new EvaluationTable(storage, folder)),
                 all,
                 StoredRun.warnings(RunWarnings.read(storage, folder), hints),
                 Previews.read(storage, folder, step),
@@ -140,12 +136,22 @@ public final class Reports {
                 SampleGroup.pick(new RolloutTable(storage, folder.rollouts()))));
     }
 
+    /** Returns those of a run's lines and scores by which its summary and its report judge it. */
+    static List<MetricsLine> judged(Storage storage, RunFolder folder, List<MetricsLine> all) {
+        // The report has to do without the recipe's components.
+        Map<String, String> keys = RecipeKeys.of(folder.recipe().toString(), folder.readPublicRecipe(storage));
+        List<MetricsLine> lines = CodeVersion.comparable(all);
+        return "auto".equals(keys.get("checkpoints.result"))
+                ? Handover.withoutUndone(lines, new CheckpointStore(storage, folder.checkpoints()))
+                : lines;
+    }
+
     private static Optional<ChangeSection> change(
             Optional<Manifest> latest, List<MetricsLine> lines, EvaluationTable table) {
         int result = latest.filter(last -> last.resultStep() < last.step())
                 .map(Manifest::resultStep)
                 .orElse(Integer.MAX_VALUE);
-        return RunVerdict.at(result, CodeVersion.comparable(lines), table)
+        return RunVerdict.at(result, lines, table)
                 .map(verdict -> new ChangeSection(verdict, ChangedRow.pick(verdict.gain(), table)));
     }
 }

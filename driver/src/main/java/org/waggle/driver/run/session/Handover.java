@@ -2,6 +2,7 @@ package org.waggle.driver.run.session;
 
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -36,14 +37,6 @@ public final class Handover {
         }
     }
 
-    /** Opens the handovers of a run whose result is automatic, in which every phase hands on its own result. */
-    public Handover(List<MetricsLine> lines, CheckpointStore store) {
-        this.store = store;
-        lastSteps.addAll(lines.stream()
-                .collect(Collectors.toMap(MetricsLine::phase, MetricsLine::step, Math::max))
-                .values());
-    }
-
     /** Returns the checkpoint that replaces the weights after a step, if that has ended a phase past its best. */
     public Optional<Manifest> replacing(int step) {
         boolean hasEnded = lastSteps.contains(step)
@@ -57,11 +50,16 @@ public final class Handover {
         return store.folder(replacing(step).map(Manifest::step).orElse(step));
     }
 
-    /** Returns the metrics without those of the steps that a handover has undone. */
-    public List<MetricsLine> withoutUndone(List<MetricsLine> lines) {
+    /**
+     * Returns the metrics without those of the steps that a handover has undone. The run's result must be automatic:
+     * then the last manifest of an earlier phase names another step only if it hands that on.
+     */
+    public static List<MetricsLine> withoutUndone(List<MetricsLine> lines, CheckpointStore store) {
+        Map<String, Integer> lastSteps =
+                lines.stream().collect(Collectors.toMap(MetricsLine::phase, MetricsLine::step, Math::max));
         int latest = lines.isEmpty() ? 0 : lines.get(lines.size() - 1).step();
         List<Manifest> ends = store.list().stream()
-                .filter(last -> lastSteps.contains(last.step()) && last.step() < latest)
+                .filter(last -> lastSteps.containsValue(last.step()) && last.step() < latest)
                 .toList();
         return lines.stream()
                 .filter(line -> line.isInitial()

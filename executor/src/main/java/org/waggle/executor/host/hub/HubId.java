@@ -4,6 +4,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.waggle.common.recipe.ModelRecipe;
 
 /**
  * A model on the Hugging Face Hub, written {@code org/name} or {@code org/name@revision}.
@@ -14,9 +15,8 @@ import java.util.regex.Pattern;
 public record HubId(String repository, String revision) {
     private static final String NAME = "\\w[\\w.-]{0,95}";
     private static final Pattern ID = Pattern.compile("(%s/%s)(?:@(\\w[\\w./+-]{0,199}))?".formatted(NAME, NAME));
-    private static final Pattern COMMIT = Pattern.compile("[0-9a-f]{40}");
     private static final Pattern SNAPSHOT =
-            Pattern.compile(".*/models--(%s)--(%s)/snapshots/(%s)".formatted(NAME, NAME, COMMIT));
+            Pattern.compile(".*/models--(%s)--(%s)/snapshots/(%s)".formatted(NAME, NAME, ModelRecipe.COMMIT));
 
     /** Parses an id; empty for any other text, such as an absolute path or a URI. */
     public static Optional<HubId> parse(String text) {
@@ -40,7 +40,7 @@ public record HubId(String repository, String revision) {
     }
 
     static boolean isCommit(String revision) {
-        return COMMIT.matcher(revision).matches();
+        return revision.matches(ModelRecipe.COMMIT);
     }
 
     HubId at(String other) {

@@ -48,20 +48,10 @@ final class ColumnRoles {
     /**
      * Returns the mapping from role to column, sorted by role. A column of plain documents is also mapped to the prompt
      * role, which phases other than SFT read.
-     *
-     * @param input a column of prompts, which detected columns include but stated ones may lack; empty for none
-     * @param named likewise, a column of labels, which backticks may quote. Beside a completion, it rates that
      */
-    static Map<String, String> completed(Map<String, String> columns, String input, String named) {
-        String label = named.replace("`", "");
+    static Map<String, String> completed(Map<String, String> columns) {
         Map<String, String> all = columns instanceof AutoMap ? new AutoMap<>() : new TreeMap<>();
         all.putAll(columns);
-        if (!input.isEmpty() && !all.containsKey(RowTask.MESSAGES)) {
-            all.putIfAbsent(RowTask.PROMPT, input);
-        }
-        if (!label.isEmpty() && all.values().stream().noneMatch(label::equalsIgnoreCase)) {
-            all.put(all.containsKey(RowTask.COMPLETION) ? RowTask.LABEL : RowTask.ANSWER, label);
-        }
         String text = all.getOrDefault(RowTask.INPUT_IDS, all.get(RowTask.TEXT));
         if (text != null
                 && Stream.of(RowTask.PROMPT, RowTask.MESSAGES, RowTask.CHOSEN, RowTask.COMPLETION, RowTask.ANSWER)

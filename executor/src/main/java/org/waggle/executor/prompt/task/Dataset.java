@@ -38,7 +38,7 @@ public record Dataset(
         implements RowTask {
     public Dataset {
         Check.that(!path.isBlank(), "path", "''", "must name files");
-        columns = ColumnRoles.completed(columns, inputCol, labelCol);
+        columns = ColumnRoles.completed(columns);
         ColumnRoles.check(columns, extract, maxTokens);
         extract = Collections.unmodifiableMap(new TreeMap<>(extract));
     }

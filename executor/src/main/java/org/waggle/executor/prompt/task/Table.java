@@ -37,7 +37,7 @@ public record Table(
                 "held-out",
                 "files",
                 "must be a fraction, or {type: table, name: …} or {type: table, sql: …}");
-        columns = ColumnRoles.completed(columns, inputCol, labelCol);
+        columns = ColumnRoles.completed(columns);
         ColumnRoles.check(columns, extract, maxTokens);
         extract = Collections.unmodifiableMap(new TreeMap<>(extract));
     }
