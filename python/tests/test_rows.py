@@ -77,7 +77,7 @@ def test_a_dataset_dict_is_trained_and_held_out_by_its_splits(spark, tmp_path, c
     table = DatasetDict({name: Dataset.from_dict({"body": [str(n)]}) for n, name in enumerate(["test", "train", "validation"])})
     waggle.Sft(MODEL, steps=1, dataset_text_field="body").fit(table, tmp_path / "run")
     out = capsys.readouterr().out
-    assert "splits: test (unused), train (train), validation (held out)" in out
+    assert "splits: test (kept out of training), train (train), validation (held out)" in out
     assert "1 to train on, 1 held out" in out
     with pytest.raises(waggle.Error, match="must have the split train"):
         waggle.Sft(MODEL).fit(DatasetDict(test=table["test"]))
@@ -85,10 +85,24 @@ def test_a_dataset_dict_is_trained_and_held_out_by_its_splits(spark, tmp_path, c
         waggle.Sft(MODEL).fit(DatasetDict(train=table["train"], synthetic=table["test"]))
 
 
+@pytest.mark.parametrize("names_validation", [False, True])
+def test_no_copy_of_a_dataset_dicts_test_question_is_trained_on(spark, tmp_path, names_validation):
+    table = DatasetDict(
+        train=Dataset.from_dict({"prompt": ["1+0", "1+1", "1+2", "1+3"], "completion": ["1", "2", "3", "4"]}),
+        validation=Dataset.from_dict({"prompt": ["1+4"], "completion": ["5"]}),
+        test_unlabeled=Dataset.from_dict({"prompt": ["1+2", "1+5"]}),
+        test_hidden=Dataset.from_dict({"prompt": ["1+3"], "completion": [None]}),
+        test_empty=Dataset.from_dict({"prompt": []}),
+    )
+    waggle.Sft(MODEL, steps=1).fit(table, tmp_path / "run", eval_dataset={"a": table["validation"]} if names_validation else None)
+    trained = spark.read.parquet(str(tmp_path / "run/data/train-*.parquet")).collect()
+    assert sorted(row.prompt for row in trained) == ["1+0", "1+1"]
+
+
 def test_splits_are_chosen_as_in_a_folder(spark):
     def chosen(*names):
         table = DatasetDict({name: Dataset.from_dict({"text": [name]}) for name in names})
-        return [list(split["text"]) for split in splits(table, hold_out=True)]
+        return [list(split["text"]) for split in splits(table, hold_out=True)[:2]]
 
     assert chosen("train_gen", "train_sft", "test_gen", "test_sft") == [["train_sft"], ["test_sft"]]
     assert chosen("train", "test_matched", "test_mismatched") == [["train"], ["test_matched", "test_mismatched"]]

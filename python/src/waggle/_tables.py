@@ -70,23 +70,26 @@ def data_frame(table: Any, *, exact: bool = False) -> DataFrame:
     return remote_frame(spark, tuples, schema) if is_remote(spark) else spark.createDataFrame(tuples, schema)
 
 
-def splits(table: Any, *, hold_out: bool) -> tuple[Any, Any]:
-    """Returns the training and the held-out data of a DatasetDict, and prints the use of each split.
+def splits(table: Any, *, hold_out: bool, drop_tests: bool = True) -> tuple[Any, Any, list[Any]]:
+    """Returns the training data, the held-out data and the other test splits of a DatasetDict, and prints their uses.
 
     Args:
         hold_out: If false, or if no split has a name for it, the held-out data are None.
+        drop_tests: Whether training rows that copy a test row are to be dropped; if not, no test split is returned.
     """
     by_name = {str(name): split for name, split in table.items()}
-    train, held_out = call(any_session(), "tables.splits", list(by_name))
+    train, held_out, tests = call(any_session(), "tables.splits", list(by_name))
     held_out = held_out if hold_out else []
+    tests = [name for name in tests if drop_tests and name not in held_out and any(True for _ in by_name[name])]
     if not train:
         raise ArgumentError(
             f"Invalid table: a {type(table).__name__} with the splits {', '.join(by_name)} "
             "(must have the split train; or pass one split of a datasets.Dataset)"
         )
     uses = dict.fromkeys(by_name, "unused") | dict.fromkeys(train, "train") | dict.fromkeys(held_out, "held out")
+    uses |= dict.fromkeys(tests, "kept out of training")
     print("splits:", ", ".join(f"{name} ({use})" for name, use in uses.items()))
-    return _joined(by_name, train), _joined(by_name, held_out) if held_out else None
+    return _joined(by_name, train), _joined(by_name, held_out) if held_out else None, [by_name[name] for name in tests]
 
 
 def _joined(by_name: dict[str, Any], names: list[str]) -> Any:

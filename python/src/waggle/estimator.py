@@ -364,7 +364,7 @@ class Method(Estimator[Model], CommonSettings, AssignableParams, SavedParams):
         """Describes the training for the JVM. Code is pickled into the scratch folder, which must last until it has started."""
         values = self._values()
         environment = Environment.taken_from(values)
-        dataset, held_out = _with_splits(dataset, held_out, values)
+        dataset, held_out, tests = _with_splits(dataset, held_out, values)
         warn_of_random_transform(dataset, lambda _: values.get("num_train_epochs", 2) > 1)
         base, output = values.pop("output_dir", None), values.pop("outputCol", None)
         columns = {keyword: values.pop(keyword) for keyword in _COLUMN_KEYS if keyword in values}
@@ -376,11 +376,12 @@ class Method(Estimator[Model], CommonSettings, AssignableParams, SavedParams):
             needs_no_prompts = with_prompts(table) is not table
             table = with_prompts(table)
             held_out = None if held_out is None else each(held_out, lambda one: with_prompts(data_frame(one, exact=True)))
+            tests = [with_prompts(data_frame(one, exact=True)) for one in tests]
         spark = any_session() if table is None else table.sparkSession
         views: dict[str, DataFrame] = {}
         if dataset is None and (columns or held_out is not None):
             raise ArgumentError(f"Cannot use {next(iter(columns), 'eval_dataset')} without training data")
-        task = _file_task(spark, dataset, held_out) if table is None else _table_task(held_out, views)
+        task = _file_task(spark, dataset, held_out) if table is None else _table_task(held_out, tests, views)
         task += [override(keyword, _COLUMN_KEYS[keyword], column) for keyword, column in columns.items()]
         values = _with_paths(spark, values)
         script = self._script or Script()
@@ -424,13 +425,13 @@ def _tags(tags: object) -> list[str]:
     return [str(tag) for tag in (given if isinstance(given, list) else [given]) if tag is not None]
 
 
-def _with_splits(dataset: Any, held_out: object, values: Mapping[str, Any]) -> tuple[object, object]:
-    """Returns the training and the held-out data; a DatasetDict has both."""
+def _with_splits(dataset: Any, held_out: object, values: Mapping[str, Any]) -> tuple[object, object, list[Any]]:
+    """Returns the training data, the held-out data and further test splits; a DatasetDict has all of them."""
     if not has_splits(dataset):
-        return dataset, held_out
-    is_set = held_out is not None or any(path.startswith("task.held-out") for path in values.get("recipe_settings", {}))
-    train_split, held_out_split = splits(dataset, hold_out=not is_set)
-    return train_split, held_out if is_set else held_out_split
+        return dataset, held_out, []
+    is_set = any(path.startswith("task.held-out") for path in values.get("recipe_settings", {}))
+    train_split, held_out_split, tests = splits(dataset, hold_out=held_out is None and not is_set, drop_tests=not is_set)
+    return train_split, held_out_split if held_out is None else held_out, tests
 
 
 def _with_paths(spark: SparkSession, values: dict[str, Any]) -> dict[str, Any]:
@@ -470,10 +471,15 @@ def _file_task(spark: SparkSession, path: Any, held_out: object) -> list[str]:
     return [*task, override("eval_dataset", "task.held-out", held_out_keys(held_out, files))]
 
 
-def _table_task(held_out: object, views: dict[str, DataFrame]) -> list[str]:
+def _table_task(held_out: object, tests: list[Any], views: dict[str, DataFrame]) -> list[str]:
+    def view(one: object) -> str:
+        name = f"waggle_eval_{uuid.uuid4().hex}"
+        views[name] = data_frame(one, exact=True)
+        return name
+
+    test_keys = {"tests": [view(one) for one in tests]} if tests else {}
+
     def rows(one: object) -> dict[str, Any]:
-        view = f"waggle_eval_{uuid.uuid4().hex}"
-        views[view] = data_frame(one, exact=True)
-        return {"type": "table", "name": view}
+        return {"type": "table", "name": view(one), **test_keys}
 
     return [] if held_out is None else [override("eval_dataset", "task.held-out", held_out_keys(held_out, rows))]

@@ -3,7 +3,7 @@
 import csv
 import io
 import json
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 import numpy as np
@@ -128,7 +128,8 @@ def folders(draw: st.DrawFn, metadata: str) -> Folder:
         files = splits[split] = {}
         for label in classes:
             for stem in draw(st.lists(st.sampled_from(STEMS), min_size=1, max_size=3, unique=True)):
-                picture = draw(pictures())
+                # A copy of a held-out image would not be trained on.
+                picture = replace(draw(pictures()), seed=draw(st.integers(0, 2**10)) * 100 + sum(map(len, splits.values())))
                 extension = draw(st.sampled_from([picture.extension, picture.extension.upper()]))
                 files[Path(label, f"{stem}.{extension}").as_posix()] = (picture, draw(st.sampled_from(CAPTIONS)))
     return Folder(splits, metadata, draw(st.sampled_from(["text", "caption", "prompt"])))

@@ -322,6 +322,7 @@ held-out.named.sets: always
 held-out.share.share: always
 held-out.table.name: always
 held-out.table.sql: always
+held-out.table.tests: []
 image.longest-edge: 0
 image.max-pixels: 0
 image.min-pixels: 0

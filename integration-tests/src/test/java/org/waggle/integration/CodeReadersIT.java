@@ -116,4 +116,35 @@ class CodeReadersIT {
 
         assertThat(data.shown(task, GRPO, game, "task.held-out=marked")).contains(counts);
     }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        ''    | 2 to train on, 1 held out, 1 dropped as held out elsewhere
+        'id,' | 3 to train on, 1 held out
+        """)
+    void anUnreadIdDoesNotTellTheRepeatsOfAPromptApartIfPromptsDiffer(String parameter, String counts)
+            throws IOException {
+        String row = "{'prompt':'Spell %s.','id':%d,'split':'%s'}";
+        String task = data.file(
+                "a.jsonl",
+                row.formatted("cat", 1, "train"),
+                row.formatted("dog", 2, "train"),
+                row.formatted("dog", 3, "train"),
+                row.formatted("cat", 4, "test"));
+        String game = "environment={type: trl, file: '%s', factory: Game}".formatted(code(parameter, "", "0"));
+
+        assertThat(data.shown(task, GRPO, game, "task.held-out=marked")).contains(counts);
+    }
+
+    @Test
+    void aCountHoldsOutEveryRepeatOfAPromptThatHasOnlyAnId() throws IOException {
+        String task = data.file(
+                "a.jsonl",
+                IntStream.range(0, 30)
+                        .mapToObj(i -> "{'prompt':'Spell %d.','id':%d}".formatted(i % 10, i))
+                        .toArray(String[]::new));
+        String game = "environment={type: trl, file: '%s', factory: Game}".formatted(code("", "", "0"));
+
+        assertThat(data.shown(task, GRPO, game, "task.held-out=2")).contains("24 to train on, 6 held out");
+    }
 }

@@ -122,6 +122,15 @@ class ImageDataIT {
     }
 
     @Test
+    void noCopyOfAValidationOrTestImageIsTrainedOn() throws IOException {
+        images("train/cat/1.png", "train/cat/2.png", "train/cat/3.png", "validation/cat/b.png", "test/cat/c.png");
+        write("train/cat/d.png", png("validation/cat/b.png".hashCode()));
+        write("train/cat/e.png", png("test/cat/c.png".hashCode()));
+
+        assertThat(checked("")).contains("3 to train on, 1 held out, 2 dropped as held out elsewhere");
+    }
+
+    @Test
     void anImageIsNotTrainedOnUnderAnotherCaptionIfItIsHeldOut() throws IOException {
         images("a.png", "b.png");
         write("train.jsonl", "{\"image\": \"a.png\", \"text\": \"a\"}\n{\"image\": \"b.png\", \"text\": \"b\"}\n");

@@ -106,6 +106,16 @@ class MeaningOfDataIT {
                 .contains("3 to train on, 1 held out, 2 dropped as held out elsewhere");
     }
 
+    @Test
+    void noCopyOfAFoldersTestQuestionIsTrainedOnIfOtherFilesAreHeldOut() throws IOException {
+        data.file("a/train.csv", "prompt,completion", "One,1", "Two,2");
+        data.file("a/test.csv", "prompt,completion", "Two,2");
+        data.file("b.csv", "prompt,completion", "Six,6");
+
+        assertThat(data.shown("{path: '%s/a', held-out: '%1$s/b.csv'}".formatted(folder), "sft"))
+                .contains("1 to train on, 1 held out, 1 dropped as held out elsewhere");
+    }
+
     @ParameterizedTest
     @CsvSource({"train, 60 to train on", "test, '59 to train on, 1 held out'"})
     void aScorePhaseHoldsOutOnlyTheMarkedRowsOfItsOwnTask(String mark, String counts) throws IOException {

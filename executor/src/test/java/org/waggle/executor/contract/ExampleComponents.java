@@ -145,7 +145,7 @@ final class ExampleComponents {
                     "",
                     Map.of("prompt", "question", "answer", "answer"),
                     Map.of(),
-                    new HeldOut.Rows("", "SELECT * FROM tests"),
+                    new HeldOut.Rows("", "SELECT * FROM tests", List.of()),
                     512,
                     BadRowAction.DROP,
                     BadRowAction.REFUSE,
@@ -169,7 +169,7 @@ final class ExampleComponents {
             new TrlEnvironment(
                     "tools.py", List.of("lookup"), "Shop", 3, TrlEnvironment.AsyncCalls.LAST, true, 2, "", 5),
             new GymEnvironment("game.py", "Game", true, false, 2, "", 5),
-            new HeldOut.Rows("sales.tests", ""),
+            new HeldOut.Rows("sales.validation", "", List.of("sales.tests")),
             new HeldOut.Files("data"),
             new HeldOut.Named(Map.of("easy", new HeldOut.Files("data"))),
             new Preprocessing.Standard(),

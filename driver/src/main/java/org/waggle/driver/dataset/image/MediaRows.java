@@ -107,7 +107,7 @@ public record MediaRows(RowDecoder decoder, RowTask settings, MediaReferences re
     /** Identifies a problem by its media, which are what is learned, or else by its prompt. */
     @Override
     public Fingerprint question(Problem problem, Fingerprint ofText) {
-        String media = references.name(problem.extra().getOrDefault(RowTask.COMPLETION, ""));
+        String media = references.content(problem.extra().getOrDefault(RowTask.COMPLETION, ""));
         return Fingerprint.of(
                 media.isEmpty() ? Fingerprint.question(problem.prompt()).name() : media);
     }

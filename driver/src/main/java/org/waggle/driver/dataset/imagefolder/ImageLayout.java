@@ -134,7 +134,9 @@ public final class ImageLayout {
     private void addListed(ImageMetadata metadata, boolean isWhole) {
         DataFile table = metadata.file();
         SplitName split = splits.of(table.name());
-        assigned.put(table.name(), table.as(split.name().isEmpty() ? Use.TRAIN : splits.use(split), "metadata"));
+        assigned.put(
+                table.name(),
+                table.as(split.name().isEmpty() ? Use.TRAIN : splits.use(split), "metadata", split.name()));
         String folder = ImageNames.folder(table.name());
         List<String> written = metadata.records().stream()
                 .map(record ->
@@ -220,7 +222,7 @@ public final class ImageLayout {
                         prompts)
                 .filter(part -> !part.isEmpty())
                 .collect(Collectors.joining("; "));
-        assigned.put(image.name(), image.as(splits.use(split), note));
+        assigned.put(image.name(), image.as(splits.use(split), note, split.name()));
     }
 
     private void add(DataFile owner, ImageRow row) {

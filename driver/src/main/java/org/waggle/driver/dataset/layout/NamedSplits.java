@@ -32,6 +32,11 @@ public record NamedSplits(List<String> names) {
         return with(Use.HELD_OUT);
     }
 
+    /** Returns the test splits, held out or not, in the given order. */
+    public List<String> tests() {
+        return names.stream().filter(name -> new SplitName(name).isTest()).toList();
+    }
+
     private List<String> with(Use use) {
         Map<SplitName, Use> uses =
                 FolderLayout.uses(names.stream().map(SplitName::new).collect(Collectors.toSet()));

@@ -99,6 +99,11 @@ public record SplitName(String name) {
         return kind().filter(kind -> kind != Kind.TRAIN).isPresent();
     }
 
+    /** Returns whether this is a test split. */
+    public boolean isTest() {
+        return kind().equals(Optional.of(Kind.TEST));
+    }
+
     /**
      * Returns the kind of split that a name indicates. The last keyword decides, so unit_test_train.jsonl is a train
      * split.

@@ -255,13 +255,17 @@ public record Snapshot(
     }
 
     RowValidator validator(Source source, DataOrigin origin, boolean heldOut, int buckets) {
+        return validator(source, origin, heldOut, buckets, new EnvironmentRows(this).keys());
+    }
+
+    RowValidator validator(Source source, DataOrigin origin, boolean heldOut, int buckets, ProblemKeys keys) {
         return new RowValidator(
                 settings,
                 content().decoder(storage(), settings, required, source, origin),
                 model == null ? null : Transfers.broadcast(spark, model),
                 hadoop(),
                 required,
-                new ProblemKeys(settings, required.consumers().environment()),
+                keys,
                 heldOut,
                 split,
                 buckets,

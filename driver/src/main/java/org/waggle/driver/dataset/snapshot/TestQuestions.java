@@ -15,7 +15,7 @@ import org.waggle.driver.dataset.validation.RowValidator;
 import org.waggle.driver.dataset.validation.ValidatedRows;
 import org.waggle.executor.prompt.task.Preprocessing;
 
-/** Keeps the questions of a folder's test split out of training, although its validation split is the one held out. */
+/** Keeps the questions of a dataset's test splits out of training, although other rows are the ones held out. */
 record TestQuestions(Snapshot snapshot) {
     /** Returns validated rows, of which the training rows that ask a test question are dropped. */
     Dataset<Row> removedFrom(Dataset<Row> rows) {

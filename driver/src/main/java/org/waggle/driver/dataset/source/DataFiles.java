@@ -10,7 +10,6 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -81,11 +80,16 @@ public record DataFiles(Storage storage, DataFormat format) {
         return !split.isEmpty() && (path.equals(trainPath) || hasTrainSplit(files)) ? split : data(path, files);
     }
 
-    /** Returns the files of each test split that is passed over for another held-out split. */
-    Collection<List<FileStatus>> otherTests(String path) {
+    /**
+     * Returns the files of each test split that is passed over for other held-out data.
+     *
+     * @param heldOut the paths that {@code task.held-out} names
+     */
+    Collection<List<FileStatus>> otherTests(String path, List<String> heldOut) {
         return readable(path).stream()
-                .filter(file -> file.use() == Use.OTHER_SPLIT
-                        && new SplitName(file.group()).kind().equals(Optional.of(SplitName.Kind.TEST)))
+                .filter(file ->
+                        file.use() == Use.OTHER_SPLIT || (file.use() == Use.HELD_OUT && !heldOut.contains(path)))
+                .filter(file -> new SplitName(file.group()).isTest())
                 .collect(Collectors.groupingBy(
                         DataFile::group, TreeMap::new, Collectors.mapping(DataFile::status, Collectors.toList())))
                 .values();

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.spark.sql.SparkSession;
 import org.waggle.common.failure.RunException;
@@ -53,14 +54,22 @@ public record DataOrigins(SparkSession spark, Storage storage) {
                 : Optional.empty();
     }
 
-    /** Returns the test splits of a task's folder that are neither trained on nor held out. */
+    /** Returns a task's test splits that are passed over for other held-out data: tables, or files of its folder. */
     public List<DataOrigin> otherTests(RowTask task) {
-        return task instanceof Dataset files && !task.heldOut().paths().isEmpty()
-                ? new DataFiles(storage, files.format())
-                        .otherTests(files.path()).stream()
-                                .map(split -> files(files.path(), files.format(), finder -> split))
-                                .toList()
-                : List.of();
+        Stream<DataOrigin> tables = task.heldOut().parts().stream()
+                .flatMap(set -> set instanceof HeldOut.Rows rows ? rows.tests().stream() : Stream.empty())
+                .distinct()
+                .map(name -> query(name, Table.query(name, "")));
+        return Stream.concat(tables, task instanceof Dataset files ? testFiles(files) : Stream.empty())
+                .toList();
+    }
+
+    private Stream<DataOrigin> testFiles(Dataset task) {
+        return task.heldOut().splitsTrainingData()
+                ? Stream.empty()
+                : new DataFiles(storage, task.format())
+                        .otherTests(task.path(), task.heldOut().paths()).stream()
+                                .map(split -> files(task.path(), task.format(), finder -> split));
     }
 
     /** Returns the training data of a path. A table folder is read through its connector, if the session has it. */

@@ -27,6 +27,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.reader.RowColumns;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.RowValues;
+import org.waggle.driver.dataset.schema.SizeLimit;
 import org.waggle.driver.spark.files.DriverFiles;
 import org.waggle.executor.model.storage.ModelHost;
 import org.waggle.executor.prompt.task.DataFormat;
@@ -99,9 +100,25 @@ public final class MediaReferences implements Serializable {
         return !WEB_ADDRESS.matcher(path).matches() && storage().exists(new Path(resolved(path, file)));
     }
 
-    /** Returns a path relative to the dataset's folder, so that moving the folder changes no split or order. */
+    /** Returns a path relative to the dataset's folder, so that moving the folder changes no problem's id. */
     public String name(String reference) {
         return reference.startsWith(root) ? reference.substring(root.length()) : reference;
+    }
+
+    /**
+     * Returns the Base64 of the file that a result of {@link #of} names, so that copies are equal. Inline data stay as
+     * they are, and a file that cannot be read gives its {@link #name}.
+     */
+    public String content(String reference) {
+        try {
+            return isPath(reference) && ABSOLUTE.matcher(reference).matches()
+                    ? Base64.getEncoder()
+                            .encodeToString(read(new Path(reference), SizeLimit.TEXT_BYTES * SizeLimit.BINARY_FACTOR))
+                    : reference;
+        } catch (BadRow | IllegalArgumentException e) {
+            // The model reports this when it reads the row.
+            return name(reference);
+        }
     }
 
     /**

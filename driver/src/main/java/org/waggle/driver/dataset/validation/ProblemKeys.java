@@ -19,7 +19,7 @@ import org.waggle.executor.text.tokenizer.ReservedExtra;
 
 /**
  * Selects the columns that tell an environment's problems apart. Ids, times and marks of splits would make every copy
- * of a question a new one, so they count only if the environment may read them.
+ * of a question a new one, so they count only if the environment may read them, or if all rows are otherwise alike.
  */
 public final class ProblemKeys implements Serializable {
     private static final long serialVersionUID = 1;
@@ -27,13 +27,27 @@ public final class ProblemKeys implements Serializable {
     private final RowTask settings;
     private final Environment environment;
     private final @Nullable PythonCode code;
+    private final boolean areAlike;
     private final ConcurrentHashMap<String, Boolean> ignored = new ConcurrentHashMap<>();
 
     /** Reads a Python environment's code, which only the driver may have. */
     public ProblemKeys(RowTask settings, Environment environment) {
+        this(settings, environment, codeOf(environment), false);
+    }
+
+    private ProblemKeys(RowTask settings, Environment environment, @Nullable PythonCode code, boolean areAlike) {
         this.settings = settings;
         this.environment = environment;
-        this.code = codeOf(environment);
+        this.code = code;
+        this.areAlike = areAlike;
+    }
+
+    /**
+     * Returns the keys for data in which these find only one problem. The environment then generates the problems, or
+     * hands the id on, so a row without another column keeps its ids, times and marks.
+     */
+    public ProblemKeys ofAlikeRows() {
+        return new ProblemKeys(settings, environment, code, true);
     }
 
     private static @Nullable PythonCode codeOf(Environment environment) {
@@ -47,10 +61,7 @@ public final class ProblemKeys implements Serializable {
         }
     }
 
-    /**
-     * Returns those columns of a row as JSON. A row without any keeps the others: its environment then generates the
-     * problems, or hands the id on.
-     */
+    /** Returns those columns of a row as JSON. */
     String of(JsonNode row, Problem problem) {
         String all = problem.extra().getOrDefault(ReservedExtra.COLUMNS, row.toString());
         if (!environment.buildsProblems()
@@ -61,7 +72,7 @@ public final class ProblemKeys implements Serializable {
                 .map(Map.Entry::getKey)
                 .filter(name -> ignored.computeIfAbsent(name, this::isIgnored))
                 .toList();
-        return others.isEmpty() || others.size() == columns.size()
+        return others.isEmpty() || (areAlike && others.size() == columns.size())
                 ? all
                 : columns.remove(others).toString();
     }

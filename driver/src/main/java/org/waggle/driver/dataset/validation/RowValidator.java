@@ -139,7 +139,10 @@ public record RowValidator(
         }
     }
 
-    /** Returns a placeholder for a row of a test split, with its question unless that cannot be read. */
+    /**
+     * Returns a placeholder for a row that is not validated, such as a test row, with its question unless that cannot
+     * be read.
+     */
     public Row test(Row row) {
         try {
             return decoder.isBlank(row) ? ValidatedRows.counted(RowStatus.TEST) : test(decoder.decode(row));

@@ -130,11 +130,17 @@ public sealed interface HeldOut extends Component {
             String name,
 
             @Default("''") @Doc("Spark SQL query; empty if name is set.")
-            String sql)
+            String sql,
+
+            @Default("[]")
+            @Doc("Tables or views of test rows, which are not evaluated. Overlapping training examples are dropped.")
+            List<String> tests)
             implements HeldOut {
         /** Checks that exactly one of {@code name} and {@code sql} is set. */
         public Rows {
             Table.query(name, sql);
+            Check.that(tests.stream().noneMatch(String::isBlank), "tests", "''", "must name tables or views");
+            tests = List.copyOf(tests);
         }
 
         /** Returns the SQL query that selects the rows. */

@@ -18,10 +18,10 @@ import org.waggle.driver.table.TableRewards;
 
 /** Datasets: their splits, columns, files and tokens. */
 record TableCalls(Caller caller) {
-    /** Returns the names of the splits to train on, and of those to hold out. */
+    /** Returns the names of the splits to train on, of those to hold out, and of the test splits. */
     List<List<String>> splits(List<String> names) {
         NamedSplits splits = new NamedSplits(names);
-        return List.of(splits.train(), splits.heldOut());
+        return List.of(splits.train(), splits.heldOut(), splits.tests());
     }
 
     double meanReward(

@@ -1,0 +1,42 @@
+package org.waggle.driver.dataset.snapshot;
+
+import com.google.common.collect.Streams;
+import org.apache.spark.api.java.function.MapPartitionsFunction;
+import org.apache.spark.sql.Encoders;
+import org.apache.spark.sql.Row;
+import org.waggle.common.spi.Environment;
+import org.waggle.driver.dataset.format.Fingerprint;
+import org.waggle.driver.dataset.source.DataOrigin;
+import org.waggle.driver.dataset.source.Source;
+import org.waggle.driver.dataset.validation.ProblemKeys;
+import org.waggle.driver.dataset.validation.RowValidator;
+import org.waggle.driver.dataset.validation.ValidatedRows;
+
+/** Finds out whether anything but ids tells the rows of an environment apart. */
+record EnvironmentRows(Snapshot snapshot) {
+    /** All training data decide, so that the held-out sets and each run of a series get the same keys. */
+    ProblemKeys keys() {
+        Environment environment = snapshot.required().consumers().environment();
+        ProblemKeys keys = new ProblemKeys(snapshot.settings(), environment);
+        return environment.buildsProblems() && areAlike(keys) ? keys.ofAlikeRows() : keys;
+    }
+
+    /** Each task stops at its second problem. */
+    private boolean areAlike(ProblemKeys keys) {
+        DataOrigin all = snapshot.origins().all(snapshot.settings());
+        Source source = snapshot.source(all, false);
+        RowValidator validator = snapshot.validator(source, all, false, 1, keys);
+        MapPartitionsFunction<Row, Double> firstTwo = rows -> Streams.stream(rows)
+                .map(validator::test)
+                .filter(row -> row.<Boolean>getAs(ValidatedRows.HELD_OUT))
+                .map(row -> new Fingerprint(row.getAs(ValidatedRows.QUESTION)).share())
+                .distinct()
+                .limit(2)
+                .iterator();
+        snapshot.spark().setJobDescription("data");
+        return source.rows().mapPartitions(firstTwo, Encoders.DOUBLE()).collectAsList().stream()
+                        .distinct()
+                        .count()
+                < 2;
+    }
+}
