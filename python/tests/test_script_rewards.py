@@ -15,7 +15,7 @@ import pytest
 import waggle
 from waggle._environments import Environment
 from waggle._fingerprints import keeps_state, mentions, share_results, shares_state
-from waggle._overrides import _entries, overrides
+from waggle._overrides import overrides
 from waggle._reward_process import Placement, need_script
 from waggle.trl import GRPOConfig, GRPOTrainer, TrainerCallback
 
@@ -193,41 +193,6 @@ def test_mistakes_are_reported_before_the_first_step(tmp_path):
     with pytest.raises(waggle.Error, match="reward_process='driver': use"):
         trainer_with(tmp_path, len, reward_process="driver")
     assert not (tmp_path / "recipe.yaml").exists()
-
-
-def test_tools_get_one_worker_if_a_reward_reads_what_they_write(tmp_path):
-    submitted = []
-
-    def submit(answer: int) -> str:
-        """Records an answer.
-
-        Args:
-            answer: The answer.
-        """
-        submitted.append(answer)
-        return "Recorded"
-
-    def workers(reward, name):
-        waggle.Grpo(BASE, reward, tools=[submit], steps=1, problems=1, num_generations=2, max_tokens=4).fit(ROWS, tmp_path / name)
-        return re.search(r"^  workers: (\d+)", (tmp_path / name / "recipe.yaml").read_text(), re.MULTILINE)[1]
-
-    assert workers(lambda completions, **_: [float(len(submitted))] * len(completions), "tied") == "1"
-    assert workers(lambda completions, **_: [0.0] * len(completions), "free") == "0"
-
-
-def test_a_reward_that_reads_what_an_environment_class_records_gets_one_worker(tmp_path):
-    done = {}
-
-    class Shop:
-        def reset(self, **row):
-            done.clear()
-
-    def keys(reward):
-        environment = Environment(environment_factory=Shop)
-        return _entries(reward, environment, Placement("auto", False, environment.members, tmp_path, {}))[1]
-
-    assert keys(lambda completions, **_: [len(done)] * len(completions))["workers"] == 1
-    assert "workers" not in keys(lambda completions, **_: [0] * len(completions))
 
 
 def test_a_reward_reads_what_an_earlier_one_wrote(tmp_path):

@@ -9,7 +9,7 @@ from typing import Any
 from pyspark.sql import SparkSession
 
 from waggle._environments import Environment
-from waggle._fingerprints import keeps_state, shares_state
+from waggle._fingerprints import keeps_state
 from waggle._functions import Bundle
 from waggle._keys import Spelling, as_json, common_override
 from waggle._messages import KEYWORD
@@ -96,9 +96,6 @@ def _entries(reward: Any, environment: Environment, placement: Placement) -> tup
         return channels(reward, placement.folder, placement), environment.environment
     code = Bundle()
     entry, rewards = environment.entry(code), channels(reward, code, placement)
-    # Each worker has its own variables, and rewards run in the first.
-    if any(shares_state(function, environment.members) for function in own):
-        entry.setdefault("workers", 1)
     shared = {"file": code.write(placement.folder)} | {key: value for key, value in entry.items() if key == "executable"}
     return {name: shared | keys if _type(keys) == "trl" else keys for name, keys in rewards.items()}, entry | shared
 

@@ -15,9 +15,6 @@ public final class EpisodeMetrics {
     /** The share of observations that were cut to their token limit. */
     public static final String TRUNCATED_OBSERVATIONS = "episodes/truncated_observations";
 
-    /** 1 in steps in which a tool changed a global variable of its worker process, and absent otherwise. */
-    public static final String MODULE_STATE = "differs_from_trl/module_state";
-
     /** Prefix of per-tool metric names. The tool's name and a suffix follow it. */
     public static final String TOOLS = "tools/";
 

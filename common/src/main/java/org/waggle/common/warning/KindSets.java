@@ -85,7 +85,6 @@ final class KindSets {
             WarningKind.INACTIVE_COMPONENT,
             WarningKind.FAILING_TOOL,
             WarningKind.CONSTANT_TOOL,
-            WarningKind.TRL_MODULE_STATE,
             WarningKind.REWARD_KEEPS_STATE,
             WarningKind.TRACKER_FAILURE,
             WarningKind.NO_UPDATE);

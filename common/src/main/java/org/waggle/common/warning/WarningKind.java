@@ -151,8 +151,6 @@ public enum WarningKind {
             "Nearly all recent calls of a tool failed or were malformed, so the policy trains on error messages. Read the calls in the view `turns`, or try the tool with `waggle play`. A tool that has never worked, or has lost its credentials or server, [stops a run or an evaluation](../guides/agents/README.md#failures-and-retries), unless this warning is allowed."),
     CONSTANT_TOOL(
             "A tool gave the same result to nearly all calls, whatever their arguments. Unless it only confirms an action, it probably returns an error as a normal result."),
-    TRL_MODULE_STATE(
-            "A tool changes a global variable, of which each worker process has a copy. Keep the state in an environment class, or set `environment.workers: 1`."),
     REWARD_KEEPS_STATE(
             "A reward function on the executors changes a variable, such as a list or a counter. Each executor has its own copy, which the script never sees and a resumed run starts anew. Run it [in the script](../guides/rewards.md#in-the-script), or record values with `log_extra`."),
     TRACKER_FAILURE(

@@ -30,8 +30,7 @@ public final class Hints {
             new AllCutOff(),
             new EntropyCollapse(0.001, 0.9, 0.9),
             new GradientExplosion(10, 5),
-            new SkippedRows(),
-            new ToolKeepsState());
+            new SkippedRows());
 
     private final Map<String, RecentMetrics> recents = new HashMap<>();
     private final Map<Symptom, Integer> lastSeen = new HashMap<>();

@@ -58,6 +58,7 @@ public final class PythonProcess {
             "schemas",
             "tools",
             "environments",
+            "state",
             "episodes",
             "passing",
             "server");

@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.waggle.common.data.Completion;
@@ -80,8 +81,10 @@ record BoundEnvironment(
     public List<Map<String, String>> annotate(Group group, List<Episode> episodes) {
         List<PythonEpisode> own =
                 episodes.stream().map(PythonEpisode.class::cast).toList();
-        List<Map<String, String>> extras =
-                own.stream().map(episode -> episode.notes().extra()).toList();
+        List<Map<String, String>> extras = own.stream()
+                .<Map<String, String>>map(
+                        episode -> new TreeMap<>(episode.notes().extra()))
+                .toList();
         Group noted = group.with(IntStream.range(0, own.size())
                 .mapToObj(i -> withLists(group.completions().get(i), extras.get(i)))
                 .toList());

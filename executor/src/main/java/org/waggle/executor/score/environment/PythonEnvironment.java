@@ -34,7 +34,8 @@ public sealed interface PythonEnvironment extends Environment, PythonComponent p
 
     /** Returns the maximum worker processes per JVM; 0 to derive the limit from a worker's memory use and load time. */
     @Default("0")
-    @Doc("Maximum Python processes per executor; 0 is up to 64 as memory allows, or 1 with threads or async code.")
+    @Doc(
+            "Maximum Python processes per executor; 0 is up to 64 as memory allows, or 1 with threads, async code or state.")
     int workers();
 
     /** Returns the settings from which a worker defines the environment. */

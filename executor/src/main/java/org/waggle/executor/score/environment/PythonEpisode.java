@@ -111,7 +111,7 @@ final class PythonEpisode implements Episode, InstanceRelay.Owner {
         ObjectNode request = WorkerMessages.request("step")
                 .put("seed", own.at(turns++).bits())
                 .put("text", action.answer());
-        request.put("turn", turns).put("is_only_worker", pool.isSingle()).set("calls", Json.tree(action.calls()));
+        request.put("turn", turns).set("calls", Json.tree(action.calls()));
         String names = action.calls().stream().map(ToolCall::name).distinct().collect(Collectors.joining(", "));
         boolean blocks = calls().spec() instanceof GymEnvironment
                 ? !pool.blocking().isEmpty()
@@ -212,10 +212,8 @@ final class PythonEpisode implements Episode, InstanceRelay.Owner {
         }
     }
 
-    /** Hashes a response without its changes to module state, such as caches, which depend on earlier calls. */
     private static int hash(JsonNode response) {
-        ObjectNode copy = response.deepCopy();
-        return copy.without(ToolNotes.CHANGES_GLOBALS).toString().hashCode();
+        return response.toString().hashCode();
     }
 
     Seed groupSeed() {

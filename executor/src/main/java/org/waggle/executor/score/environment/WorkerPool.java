@@ -42,7 +42,7 @@ final class WorkerPool implements PythonCalls.Pool {
     private volatile @Nullable PythonProcess parent;
     private volatile @Nullable Set<String> blocking;
     private volatile boolean usesGpu;
-    private volatile boolean writesFiles;
+    private volatile boolean keepsState;
     private volatile String libraries = "";
 
     /** Maximum number of workers; 0 (undecided) until a second worker is needed. */
@@ -82,7 +82,7 @@ final class WorkerPool implements PythonCalls.Pool {
     JsonNode prepare() {
         JsonNode defined = first.run(true, first::define);
         usesGpu = defined.path("uses_gpu").asBoolean();
-        writesFiles = defined.path("writes_files").asBoolean();
+        keepsState = defined.path("keeps_state").asBoolean();
         blocking = Json.elements(defined.path("blocking")).map(JsonNode::asText).collect(Collectors.toSet());
         return defined;
     }
@@ -176,14 +176,15 @@ final class WorkerPool implements PythonCalls.Pool {
 
     /**
      * Returns whether all episodes run in the first worker. Threads and coroutines overlap within one process, copies
-     * of a model on a GPU would take the policy's memory, and several workers would overwrite each other's files.
+     * of a model on a GPU would take the policy's memory, and several workers would overwrite each other's files, and
+     * miss each other's changes to variables.
      */
-    boolean isSingle() {
+    private boolean isSingle() {
         return spec.workers() == 1
                 || (spec.workers() == 0
                         && (spec.threads()
                                 || usesGpu
-                                || writesFiles
+                                || keepsState
                                 || sharing.containsValue(true)
                                 || blocking().isEmpty()));
     }

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.waggle.common.data.Action;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
@@ -137,9 +138,19 @@ class SharedVariablesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"free, 0", "done, 2"})
-    void anotherRewardOrAStatedNumberKeepsSeveralWorkers(String function, int workers) throws IOException {
-        assertThat(opened(shop("", "trl", function, workers)))
+    @ValueSource(strings = {"", "Shop"})
+    void toolsThatChangeAVariableRunInOneWorkerThoughNoRewardReadsIt(String factory) throws IOException {
+        assertThat(opened(shop(factory, "trl", "free", 0)).stream()
+                        .map(SharedVariablesTest::played)
+                        .distinct())
+                .singleElement()
+                .asString()
+                .matches("\\d+");
+    }
+
+    @Test
+    void aStatedNumberKeepsSeveralWorkers() throws IOException {
+        assertThat(opened(shop("", "trl", "done", 2)))
                 .map(SharedVariablesTest::played)
                 .doesNotHaveDuplicates();
     }

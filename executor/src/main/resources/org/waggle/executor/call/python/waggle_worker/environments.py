@@ -40,10 +40,8 @@ class Trl:
             return outcome([], terminated=True)
         if 0 < self.settings["max_tool_calling_iterations"] < request["turn"]:
             return outcome([], truncated=True)
-        as_trl, before = self.settings["async_calls"] == "LAST", self.tools.shared_state(calls)
-        observations = self.tools.run_as_trl(calls) if as_trl else self.tools.run_in_order(calls)
-        changes_globals = not request["is_only_worker"] and self.tools.shared_state(calls) != before
-        return {**outcome(observations), "changes_globals": changes_globals}
+        as_trl = self.settings["async_calls"] == "LAST"
+        return outcome(self.tools.run_as_trl(calls) if as_trl else self.tools.run_in_order(calls))
 
     def finish(self) -> dict[str, Any]:
         reward = self.invoke(self.instance.get_reward) if self.has_reward else None

@@ -12,9 +12,9 @@ from waggle_worker.errors import UsageError
 from waggle_worker.forks import usage
 from waggle_worker.randomness import seeded
 from waggle_worker.remote import Loan
+from waggle_worker.state import State
 from waggle_worker.threads import EpisodeThread
 from waggle_worker.user_code import Code
-from waggle_worker.variables import Reach
 
 ADVICE = "the keys tools and factory name objects of the file"
 
@@ -86,8 +86,9 @@ class Episodes:
         blocking = sorted({name for environment in environments for name in environment.blocking})
         has_reward = any(environment.has_reward for environment in environments)
         names = [str(name) for name in definition.factories if definition.is_routed]
-        writes = request["is_first"] and Reach(self.members()).writes_fixed_files()
-        return {"has_reward": has_reward, "blocking": blocking, "factories": names, "writes_files": writes, **usage()}
+        state = State(self.members() if request["is_first"] else [])
+        keeps_state = state.may_change() or state.writes_fixed_files()
+        return {"has_reward": has_reward, "blocking": blocking, "factories": names, "keeps_state": keeps_state, **usage()}
 
     def job(self, request: dict[str, Any]) -> tuple[EpisodeThread, Callable[[], dict[str, Any]]]:
         """Returns the thread and the call that serve an open, step, finish or lend request."""

@@ -12,7 +12,6 @@ from typing import Any
 from waggle_worker.errors import UsageError
 from waggle_worker.results import as_json
 from waggle_worker.threads import Abandoned, EpisodeThread
-from waggle_worker.variables import fingerprint, shared_values
 
 # The errors of code that works in TRL, which calls tools on the main thread. The policy must not learn from them.
 WRONG_THREAD = ("signal only works in main thread", "SQLite objects created in a thread", "There is no current event loop in")
@@ -33,11 +32,6 @@ class Tools:
         if len(self.functions) < len(functions):
             raise UsageError(f"its tools must have different names: {', '.join(function.__name__ for function in functions)}")
         self.coroutines = {name for name, function in self.functions.items() if inspect.iscoroutinefunction(function)}
-
-    def shared_state(self, calls: list[dict[str, Any]]) -> list[Any]:
-        """Returns a value that changes when the called tools change their global variables in a common way."""
-        functions = [self.functions[call["name"]] for call in calls if call["name"] in self.functions]
-        return [fingerprint(value) for function in functions for value in shared_values(function)]
 
     def run_in_order(self, calls: list[dict[str, Any]]) -> list[dict[str, Any]]:
         """Returns the observations of calls that run one after another."""

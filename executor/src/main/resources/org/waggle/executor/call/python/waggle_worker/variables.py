@@ -7,7 +7,6 @@ import contextlib
 import dis
 import enum
 import functools
-import inspect
 import logging
 import re
 import sys
@@ -40,22 +39,6 @@ def variables_of(function: FunctionType, names: Iterable[str]) -> dict[str, Any]
         with contextlib.suppress(ValueError):  # It has no value yet.
             values[function.__code__.co_freevars[index]] = cell.cell_contents
     return values
-
-
-def shared_values(function: Any) -> list[Any]:
-    """Returns the global and enclosing variables that a function names."""
-    function = inspect.unwrap(getattr(function, "__func__", function))
-    return list(variables_of(function, function.__code__.co_names).values()) if inspect.isfunction(function) else []
-
-
-def fingerprint(value: Any, depth: int = 1) -> Any:
-    """Returns a number or string as it is, and a container's size. It takes constant time, and calls no code of the user."""
-    if type(value) in (int, float, bool, str):
-        return value
-    if type(value) not in CONTAINERS:
-        return None
-    is_small_dict = depth > 0 and isinstance(value, dict) and len(value) <= MAX_ENTRIES
-    return [fingerprint(item, depth - 1) for item in list(value.values())] if is_small_dict else len(value)
 
 
 class Snapshot:
