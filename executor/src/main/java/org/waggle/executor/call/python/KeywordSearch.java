@@ -15,8 +15,11 @@ import org.waggle.common.storage.Json;
  * @param entries the files of a {@link PythonCode}
  */
 record KeywordSearch(JsonNode manifest, Map<String, byte[]> entries) {
-    /** Code that reads no such column has these words too, as the keys of messages and as a method of strings. */
-    private static final Set<String> COMMON = Set.of("content", "role", "split");
+    /**
+     * Code that reads no such column has these words too, as the keys of messages or records and as a method of
+     * strings.
+     */
+    private static final Set<String> COMMON = Set.of("content", "id", "role", "split");
 
     private static final Pattern SIGNATURE = Pattern.compile("(?s)\\bdef\\s++(\\w++)\\s*+(\\(.*?\\))\\s*+(?:->|:)");
     private static final Pattern PARAMETER = Pattern.compile("(?m)(?:[(,]|^)[\\s*]*+(\\w++)(?=\\s*+[,):=])");
