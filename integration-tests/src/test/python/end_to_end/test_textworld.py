@@ -27,7 +27,6 @@ def test_the_walkthrough_wins_and_a_model_trains_on_the_game(waggle, tmp_path):
             "type": "gym",
             "file": str(tmp_path / "game.py"),
             "factory": "game",
-            "cumulative-rewards": True,
             "threads": False,
             "executable": sys.executable,
         },

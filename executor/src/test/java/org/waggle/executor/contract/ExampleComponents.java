@@ -168,7 +168,7 @@ final class ExampleComponents {
             new Blank(32),
             new TrlEnvironment(
                     "tools.py", List.of("lookup"), "Shop", 3, TrlEnvironment.AsyncCalls.LAST, true, 2, "", 5),
-            new GymEnvironment("game.py", "Game", true, false, 2, "", 5),
+            new GymEnvironment("game.py", "Game", GymEnvironment.Cumulative.TRUE, false, 2, "", 5),
             new HeldOut.Rows("sales.tests", ""),
             new HeldOut.Files("data"),
             new HeldOut.Named(Map.of("easy", new HeldOut.Files("data"))),

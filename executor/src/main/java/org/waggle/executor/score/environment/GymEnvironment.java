@@ -20,9 +20,9 @@ public record GymEnvironment(
         @Doc("Name of a class or function that creates an instance, or of a dict of these by the column environment.")
         String factory,
 
-        @Default("false")
-        @Doc("Whether step returns the score so far, as TextWorld does, instead of the turn's reward.")
-        boolean cumulativeRewards,
+        @Default("auto")
+        @Doc("Whether step returns the score so far instead of the turn's reward; auto if it returns TextWorld's.")
+        Cumulative cumulativeRewards,
 
         boolean threads,
         int workers,
@@ -31,6 +31,16 @@ public record GymEnvironment(
         @Default("120") @Doc("Time limit of one reset or step in seconds.")
         int timeoutSeconds)
         implements PythonEnvironment {
+    /** Whether {@code step} returns the score so far, of which a turn earns the increase. */
+    public enum Cumulative {
+        /** As long as it returns the score of a TextWorld game, which the instance is or has in its attributes. */
+        AUTO,
+        /** It returns the score so far. */
+        TRUE,
+        /** It returns the turn's reward. */
+        FALSE
+    }
+
     /** Validates the settings without reading the file. */
     public GymEnvironment {
         Check.that(file.matches(PythonCode.FILE), "file", file, "must be a .py file");

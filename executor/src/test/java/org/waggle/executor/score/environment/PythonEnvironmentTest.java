@@ -263,7 +263,8 @@ class PythonEnvironmentTest {
 
     @Test
     void aRowSelectsAGymEnvironmentWithFourOrFiveResults() throws IOException {
-        Environment environment = bound(new GymEnvironment(file("""
+        Environment environment =
+                bound(new GymEnvironment(file("""
             class New:
                 def reset(self, *, seed=None, options=None): return f"{seed >= 0} {options['start'] + 1}", {}
                 def step(self, action): return action.upper(), 2, False, True, {}
@@ -274,7 +275,7 @@ class PythonEnvironmentTest {
                     self.score += 3
                     return action, self.score, self.score > 3, {}
             games = {"new": New, "old": Old}
-            """), "games", true, false, 0, "", 60));
+            """), "games", GymEnvironment.Cumulative.TRUE, false, 0, "", 60));
         Episode modern = environment.open(routed("new"), GROUP, 0);
         Episode old = environment.open(routed("old"), GROUP, 0);
         old.step(new Action("a"));
@@ -294,6 +295,53 @@ class PythonEnvironmentTest {
                 Stream.of(routed("new"), routed("other"), routed("old"), routed("other"), typed, unnamed);
         assertThat(PythonEnvironment.withUnknownFactory(environment, rows))
                 .containsExactly(routed("other"), typed, unnamed);
+    }
+
+    @Test
+    void theRunningScoreOfTextWorldIsPaidOnce() throws IOException {
+        String code = file("""
+            import sys, types
+            sys.modules["textworld"] = types.ModuleType("textworld")
+            class Own:
+                def reset(self):
+                    self.score = 0
+                    return "Start"
+                def step(self, action):
+                    self.score += action == "take"
+                    return action, self.score, False, {}
+            class Game(Own):
+                def step(self, action): return super().step(action)
+                step.__module__ = "textworld.gym.envs.textworld"
+            class Wrapped:
+                def reset(self):
+                    self.env, self.paid = Game(), 0
+                    return self.env.reset()
+                def step(self, action): return self.env.step(action)
+            class Increases(Wrapped):
+                def step(self, action):
+                    before, self.paid = self.paid, self.env.step(action)[1]
+                    return action, self.paid - before, False, {}
+            class Checked(Wrapped):
+                def step(self, action): return self.env.step(action) if action == "take" else ("No", 0, False, {})
+            games = {"game": Game, "wrapped": Wrapped, "checked": Checked, "increases": Increases, "own": Own}
+            """);
+        Environment usual = bound(new GymEnvironment(code, "games", GymEnvironment.Cumulative.AUTO, false, 1, "", 60));
+        Environment stated =
+                bound(new GymEnvironment(code, "games", GymEnvironment.Cumulative.FALSE, false, 1, "", 60));
+
+        for (String name : List.of("game", "game", "wrapped", "checked", "increases")) {
+            assertThat(turnRewards(usual, name)).as(name).containsExactly(1.0, 0.0, 1.0, 0.0);
+        }
+        assertThat(turnRewards(usual, "own")).containsExactly(1.0, 1.0, 2.0, 2.0);
+        assertThat(turnRewards(stated, "game")).containsExactly(1.0, 1.0, 2.0, 2.0);
+    }
+
+    private static List<Double> turnRewards(Environment environment, String name) {
+        try (Episode episode = environment.open(routed(name), GROUP, 0)) {
+            return Stream.of("take", "wait", "take", "wait")
+                    .flatMap(action -> episode.step(new Action(action)).rewards().values().stream())
+                    .toList();
+        }
     }
 
     private static Problem routed(String name) {

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import inspect
 import math
+import sys
 from typing import Any
 
 from waggle_worker.columns import accepted
@@ -61,15 +62,17 @@ class Gym:
             if not callable(getattr(instance, name, None)):
                 raise UsageError(f"{type(instance).__name__} has no method {name}")
         self.blocking = set() if inspect.iscoroutinefunction(instance.step) else {"step"}
-        self.score = 0.0
+        self.score, self.is_cumulative, self.game_scores = 0.0, False, GameScores()
 
     def open(self, row: dict[str, Any], seed: int) -> dict[str, Any]:
-        self.score = 0.0
+        self.score, self.is_cumulative = 0.0, self.settings["cumulative_rewards"] != "FALSE"
         seed %= 2**31
         keywords = accepted(inspect.signature(self.instance.reset), {"seed": seed, "options": row})
         if "seed" not in keywords and callable(getattr(self.instance, "seed", None)):
             self.invoke(lambda: self.instance.seed(seed))
         result = self.invoke(lambda: self.instance.reset(**keywords))
+        if self.settings["cumulative_rewards"] == "AUTO":
+            self.game_scores.watch(self.instance)
         observation = result[0] if isinstance(result, tuple) and len(result) == 2 else result
         return opening([], "\n\n", observed(observation, "reset"))
 
@@ -77,16 +80,62 @@ class Gym:
         result = self.invoke(lambda: self.instance.step(request["text"]))
         if not isinstance(result, (tuple, list)) or len(result) not in (4, 5):
             raise UsageError(f"step returned {result!r:.80}, but must return observation, reward, terminated, [truncated,] info")
-        previous, self.score = self.score, finite(result[1], "step")
-        reward = self.score - previous if self.settings["cumulative_rewards"] else self.score
+        reward = self.earned(finite(result[1], "step"))
         terminated, truncated = bool(result[2]), len(result) == 5 and bool(result[3])
         if result[0] is None and (terminated or truncated):
             return outcome([], {"reward": reward}, terminated, truncated)
         message = {"role": "user", "name": "", "content": bounded(observed(result[0], "step")), "failed": False}
         return outcome([message], {"reward": reward}, terminated, truncated)
 
+    def earned(self, returned: float) -> float:
+        if self.settings["cumulative_rewards"] == "AUTO":
+            # A wrapper may answer a turn without the game, and may turn the game's score into rewards of its own.
+            score = self.game_scores.take()
+            if score is None and returned != self.score:
+                return returned
+            self.is_cumulative = self.is_cumulative and score in (None, returned)
+        previous, self.score = self.score, returned
+        return returned - previous if self.is_cumulative else returned
+
     def finish(self) -> dict[str, Any]:
         return {}
+
+
+class GameScores:
+    """Records what the TextWorld games within an environment return in place of a reward: the score so far."""
+
+    DEPTH = 6
+
+    def __init__(self) -> None:
+        self.last: float | None = None
+
+    def watch(self, instance: Any) -> None:
+        """Starts an episode, whose reset may have created the games."""
+        self.last = None
+        level = [instance] if "textworld" in sys.modules else []
+        for _ in range(self.DEPTH):
+            inner = {}
+            for each in level:
+                if str(getattr(getattr(type(each), "step", None), "__module__", "")).partition(".")[0] == "textworld":
+                    each.step = self.recording(each)
+                else:
+                    inner.update(
+                        {id(part): part for part in getattr(each, "__dict__", {}).values() if hasattr(type(part), "reset")}
+                    )
+            level = list(inner.values())
+
+    def recording(self, game: Any) -> Any:
+        def step(*arguments: Any, **keywords: Any) -> Any:
+            result = type(game).step(game, *arguments, **keywords)
+            self.last = result[1][0] if isinstance(result[1], (list, tuple)) else result[1]
+            return result
+
+        return step
+
+    def take(self) -> float | None:
+        """Returns the latest score, or None if no game has made a step since the last call."""
+        score, self.last = self.last, None
+        return score
 
 
 def opening(schemas: list[Any], separator: str, text: str) -> dict[str, Any]:
