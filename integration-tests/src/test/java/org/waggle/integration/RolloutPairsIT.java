@@ -144,11 +144,29 @@ class RolloutPairsIT {
         List<Row> pairs = asked(
                 "SELECT chosen, rejected FROM rollout_pairs",
                 row("g", 0, "a", 1, 1, 1),
-                row("g", 1, "b", 1, 1, 1),
+                row("g", 1, "b", 0, 1, 1),
                 row("g", 2, "a", 1, 1, 1),
                 lost,
                 row("alone", 0, "c", 1, 1, 1));
         assertThat(pairs).hasToString("[[a,b]]");
+    }
+
+    @Test
+    void equalRewardsAreNoPreferenceUnlessTheQueryAsksForThem() {
+        String pairs = "SELECT concat(chosen, rejected) FROM rollout_pairs ";
+        String[] rows = {
+            row("g", 0, "a", 0),
+            row("g", 1, "b", 0),
+            row("g", 2, "c", 1),
+            labelled(row("h", 0, "x", 0) + " UNION ALL " + row("h", 1, "y", 0))
+        };
+
+        for (String rest : List.of("ORDER BY 1", "WHERE margin <= 0.5 OR margin = 1 ORDER BY margin DESC, 1")) {
+            assertThat(asked(pairs + rest, rows)).as(rest).hasToString("[[ca], [cb], [xy]]");
+        }
+        assertThat(asked(pairs + "WHERE margin = 0 ORDER BY 1", rows)).hasToString("[[ab], [xy]]");
+        assertThat(asked("SELECT 1 / (1 + exp(-margin)) AS chosen_probability FROM rollout_pairs", rows))
+                .hasSize(4);
     }
 
     @Test

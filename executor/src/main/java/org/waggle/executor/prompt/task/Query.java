@@ -102,12 +102,11 @@ public record Query(
         String tables = dropsCut
                 ? "rollouts AS (SELECT * FROM (%1$s) WHERE %3$s), rollout_pairs AS (SELECT * FROM (%4$s) WHERE chosen_%3$s)"
                 : "rollouts AS (%1$s), rollout_pairs AS (%2$s)";
-        String allPairs = RolloutPairs.SQL.replace("FROM rollouts", "FROM (%s)".formatted(rollouts));
+        String pairs = RolloutPairs.sqlFor(sql);
+        String allPairs = pairs.replace("FROM rollouts", "FROM (%s)".formatted(rollouts));
         return "WITH %s%s SELECT * FROM (%s\n)"
                 .formatted(
-                        tables.formatted(rollouts, RolloutPairs.SQL, IS_WHOLE, allPairs),
-                        turns,
-                        sql.replaceFirst(";\\s*$", ""));
+                        tables.formatted(rollouts, pairs, IS_WHOLE, allPairs), turns, sql.replaceFirst(";\\s*$", ""));
     }
 
     @Override

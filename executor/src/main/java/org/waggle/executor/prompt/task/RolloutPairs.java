@@ -1,5 +1,7 @@
 package org.waggle.executor.prompt.task;
 
+import java.util.regex.Pattern;
+
 /**
  * The table {@code rollout_pairs}: every pair of distinct completions in a group, with statistics over a reward model's
  * heads. Let Δ_h be the score margin of {@code chosen} under head h (of H ≥ 2), and p_h = σ(Δ_h):
@@ -16,8 +18,11 @@ package org.waggle.executor.prompt.task;
  * skipped.
  */
 public final class RolloutPairs {
-    /** The query that derives the table from {@code rollouts}. */
-    public static final String SQL = """
+    /** A comparison of the margin that holds for 0, or soft labels that may follow from it. */
+    private static final Pattern ASKS_FOR_TIES = Pattern.compile("(?is)\\bmargin`?\\s*[<>=]?=\\s*0(\\.0*)?(?![.\\d])"
+            + "|\\A(?=.*\\bmargin\\b)(?=.*\\bchosen_probability\\b)");
+
+    private static final String SQL = """
             WITH replies AS (
               SELECT run, step, phase, group_id, sample, problem_id, prompt, chat, answer, completion, stop_reason,
                 reward, extra['label'] AS label,
@@ -56,4 +61,14 @@ public final class RolloutPairs {
             """;
 
     private RolloutPairs() {}
+
+    /**
+     * Returns the query that derives the table from {@code rollouts}. Equal rewards state no preference, so pairs with
+     * neither a label nor a margin are left out, unless the reader asks for them.
+     *
+     * @param reader the SQL that reads the table
+     */
+    public static String sqlFor(String reader) {
+        return ASKS_FOR_TIES.matcher(reader).find() ? SQL : SQL + "WHERE labelled OR margin <> 0\n";
+    }
 }
