@@ -31,7 +31,7 @@ public record OpenEnv(
 
         @Default("''")
         @Doc("The observation's field that the policy reads, with dots between nested fields. If empty, it reads all"
-                + " fields except metadata as JSON.")
+                + " fields except metadata as JSON, or else the task in the first metadata.")
         String observationField,
 
         @Default("{}") @Doc("Constant arguments of reset, besides the group's seed.")

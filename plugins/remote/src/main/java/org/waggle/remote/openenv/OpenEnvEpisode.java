@@ -5,10 +5,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.waggle.common.data.Action;
 import org.waggle.common.data.Chat;
 import org.waggle.common.data.Outcome;
@@ -18,10 +14,6 @@ import org.waggle.common.spi.Episode;
 
 /** An episode in one session. The first observation follows the problem's prompt. */
 final class OpenEnvEpisode implements Episode {
-    private static final Logger LOG = LoggerFactory.getLogger(OpenEnvEpisode.class);
-    private static final String NO_FIELDS = "{}";
-    private static final Set<String> WARNED_URLS = ConcurrentHashMap.newKeySet();
-
     private final OpenEnvMessages messages;
     private final OpenEnvSession session;
     private final Chat opening;
@@ -33,31 +25,11 @@ final class OpenEnvEpisode implements Episode {
         this.session = session;
         OpenEnv settings = messages.settings();
         JsonNode reset = session.request("reset", resetArguments);
-        String first = messages.firstObservation(reset);
-        if (first.equals(NO_FIELDS)) {
-            warnOfHiddenMetadata(settings, reset.at("/data/observation/metadata"));
-        }
         List<String> schemas =
                 settings.offerTools() && settings.actionField().isEmpty() ? ServerTools.schemas(session) : List.of();
-        boolean isEmpty = first.isEmpty() || (first.equals(NO_FIELDS) && !schemas.isEmpty());
-        Chat prompt = isEmpty ? Chats.of(problem) : Chats.appended(Chats.of(problem), "\n\n", first);
+        Chat prompt = messages.opening(problem, reset, schemas);
         this.opening = schemas.isEmpty() ? prompt : Chats.withTools(prompt, schemas);
         this.tools = schemas.isEmpty() ? Optional.empty() : Optional.of(new ServerTools(opening, messages, session));
-    }
-
-    /**
-     * Warns, once per URL, that the first observation's metadata is hidden from the policy. Metadata may hold the task,
-     * but also its solution, so only the user can decide to show it.
-     */
-    private static void warnOfHiddenMetadata(OpenEnv settings, JsonNode metadata) {
-        if (!metadata.isEmpty() && WARNED_URLS.add(settings.url())) {
-            LOG.warn(
-                    "The first observation of {} has only metadata, which the policy does not see (to show a field, set observation-field to one of {})",
-                    settings.service().name(),
-                    metadata.properties().stream()
-                            .map(field -> "metadata." + field.getKey())
-                            .toList());
-        }
     }
 
     @Override

@@ -7,14 +7,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.waggle.common.data.Chat;
 import org.waggle.common.data.Observation;
 import org.waggle.common.data.Outcome;
+import org.waggle.common.data.Problem;
+import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Json;
 
 /** Converts turns to OpenEnv's actions, and its responses to outcomes. */
 record OpenEnvMessages(OpenEnv settings) {
     private static final String DATA = "data";
+    private static final String NO_FIELDS = "{}";
+    private static final List<String> TASK_FIELDS =
+            List.of("task", "instruction", "instructions", "prompt", "question", "problem", "goal", "objective");
     static final String REWARD = "reward";
 
     /** Returns the action for a turn's text; empty if it should be a JSON object and is not. */
@@ -25,9 +31,45 @@ record OpenEnvMessages(OpenEnv settings) {
         return Json.tryParse(text).filter(JsonNode::isObject).map(ObjectNode.class::cast);
     }
 
-    /** Returns the text of the response to a reset. */
-    String firstObservation(JsonNode response) {
-        return text(result("reset", response));
+    /**
+     * Returns a problem's conversation, followed by the first observation.
+     *
+     * @param reset the response to the reset
+     * @param tools schemas of the tools that the policy is offered
+     * @throws RunException if the task can only be in metadata that the policy does not see
+     */
+    Chat opening(Problem problem, JsonNode reset, List<String> tools) {
+        JsonNode result = result("reset", reset);
+        Chat prompt = Chats.of(problem);
+        String first = text(result);
+        if (first.equals(NO_FIELDS)) {
+            String task = task(result.at("/observation/metadata"), prompt);
+            first = task.isEmpty() && tools.isEmpty() ? NO_FIELDS : task;
+        }
+        return first.isEmpty() ? prompt : Chats.appended(prompt, "\n\n", first);
+    }
+
+    /** Returns what metadata adds to a prompt. It may hold the solution, so only texts named like a task count. */
+    private String task(JsonNode metadata, Chat prompt) {
+        String said = Chats.tree(prompt).path(Chats.MESSAGES).findValues(Chats.CONTENT).stream()
+                .map(content -> content.isContainerNode() ? content.toString() : content.asText(""))
+                .collect(Collectors.joining());
+        String task = TASK_FIELDS.stream()
+                .map(metadata::path)
+                .filter(JsonNode::isTextual)
+                .map(JsonNode::asText)
+                .filter(text -> !said.contains(text))
+                .distinct()
+                .collect(Collectors.joining("\n\n"));
+        if (said.isBlank() && task.isBlank() && !metadata.isEmpty()) {
+            throw failure(
+                    "the policy would see no task, since the prompt is empty and the first observation has only"
+                            + " metadata; give the rows a prompt, or set observation-field to one of ",
+                    metadata.properties().stream()
+                            .map(field -> "metadata." + field.getKey())
+                            .collect(Collectors.joining(", ")));
+        }
+        return task;
     }
 
     /**

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.common.data.Observation;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
+import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Json;
 import org.waggle.remote.ServerFailures;
@@ -52,11 +53,41 @@ class OpenEnvMessagesTest {
     void aWrongObservationFieldListsTheRightOnes() throws JsonProcessingException {
         JsonNode response = response("1");
 
-        assertThatThrownBy(() -> reading("text").firstObservation(response))
+        assertThatThrownBy(() -> reading("text").opening(asking(""), response, List.of()))
                 .hasMessage(
                         "Cannot call %s: the observation has no text (observation-field); its fields are metadata,"
                                 + " run, none",
                         URL);
+    }
+
+    private static Problem asking(String prompt) {
+        return new Problem("p", prompt, "", Map.of());
+    }
+
+    private static String opening(String prompt, String metadata) throws JsonProcessingException {
+        JsonNode reset = Json.parse("{\"data\": {\"observation\": {\"metadata\": %s}}}".formatted(metadata));
+        return Chats.tree(reading("").opening(asking(prompt), reset, List.of("a tool")))
+                .at("/messages/0/content")
+                .asText();
+    }
+
+    @Test
+    void aTaskInMetadataIsShownOnceAndWithoutItsSolution() throws JsonProcessingException {
+        String metadata = "{\"question\": \"2+2?\", \"answer\": \"4\", \"task\": {\"answer\": 4}}";
+
+        assertThat(opening("", metadata)).isEqualTo("2+2?");
+        assertThat(opening("Solve.", metadata)).isEqualTo("Solve.\n\n2+2?");
+        assertThat(opening("What is 2+2?", metadata)).isEqualTo("What is 2+2?");
+    }
+
+    @Test
+    void otherMetadataNeedsAPrompt() throws JsonProcessingException {
+        String metadata = "{\"status\": \"ready\", \"riddle\": \"2+2?\"}";
+
+        assertThat(opening("Solve.", metadata)).isEqualTo("Solve.");
+        assertThatThrownBy(() -> opening("", metadata))
+                .hasMessageContaining("the policy would see no task")
+                .hasMessageEndingWith("set observation-field to one of metadata.status, metadata.riddle");
     }
 
     @Test

@@ -166,7 +166,7 @@ class OpenEnvOnServer {
         try (Episode episode = openTools("")) {
             assertThat(Chats.toolNames(episode.opening())).containsExactlyInAnyOrder("shout", "fetch", "hang");
             assertThat(Chats.tree(episode.opening()).at("/messages/0/content").asText())
-                    .isEqualTo("Walk.");
+                    .isEqualTo("Walk.\n\nShout tea.");
             assertThat(episode.step(shouts("[]")).observations().get(0).failed())
                     .isTrue();
             assertThat(episode.step(shouts("\"a\"", "\"tea\"", "\"b\"")))
