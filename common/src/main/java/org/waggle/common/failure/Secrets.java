@@ -38,7 +38,7 @@ public final class Secrets {
     /** Matches an HTTP or HTTPS URL, without trailing punctuation from the surrounding sentence. */
     private static final Pattern URL = Pattern.compile("(?i)https?://[^\\s\"']*[^\\s\"':,;.)]");
 
-    private static final String QUOTED = "\"[^\"\\n]*+\"|'[^'\\n]*+'";
+    static final String QUOTED = "\"[^\"\\n]*+\"|'[^'\\n]*+'";
 
     /**
      * Patterns of secret settings in command lines and overrides. The first group, the setting's name, is kept, and the
@@ -74,6 +74,7 @@ public final class Secrets {
     private static String redactPlain(String text) {
         String redacted = URL.matcher(USER_INFO.matcher(text).replaceAll(""))
                 .replaceAll(url -> Matcher.quoteReplacement(redactUrl(url.group())));
+        redacted = CommandSecrets.redactListed(redacted);
         for (Pattern setting : SETTINGS) {
             redacted = setting.matcher(redacted).replaceAll("$1" + MASK);
         }

@@ -28,7 +28,7 @@ public final class RecipeKeys {
     private void add(String path, YamlNode node) {
         List<String> steps = YamlPath.children(node);
         if (node instanceof YamlNode.Scalar || steps.isEmpty() || isPlain(node)) {
-            keys.put(path, Secrets.redact(YamlText.shown(node)));
+            keys.put(path, Secrets.redact(YamlText.shown(RecipeSecrets.redact(path, node))));
             return;
         }
         for (String step : steps) {

@@ -2,6 +2,7 @@ package org.waggle.common.recipe.yaml;
 
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.MatchResult;
@@ -10,6 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
+import org.waggle.common.failure.CommandSecrets;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.failure.Secrets;
 import org.waggle.common.storage.Storage;
@@ -65,6 +67,9 @@ public final class RecipeSecrets {
         Matcher override = OVERRIDE.matcher(text);
         if (override.matches()) {
             String value = override.group(2);
+            if (isCommand(override.group(1))) {
+                return quotesSecret(text);
+            }
             return isSecret(override.group(1)) ? !REFERENCE.matcher(value).matches() : holdsSecret(value);
         }
         try {
@@ -103,23 +108,37 @@ public final class RecipeSecrets {
                 .anyMatch(i -> Secrets.isSecretName(keys[i]) && (i == 0 || !USER_NAMED.contains(keys[i - 1])));
     }
 
-    private static YamlNode redact(String path, YamlNode node) {
+    private static boolean isCommand(String path) {
+        return RecordReader.lastKey(path).equals("command");
+    }
+
+    /** Returns the value at a path with its secrets masked. */
+    static YamlNode redact(String path, YamlNode node) {
         if (node instanceof YamlNode.Mapping mapping) {
             Map<String, YamlNode> values = new LinkedHashMap<>(mapping.values());
             values.replaceAll((key, value) -> redact(RecordReader.below(path, key), value));
             return new YamlNode.Mapping(values, node.place());
         }
         if (node instanceof YamlNode.Items list) {
+            List<YamlNode> items = isCommand(path) ? redactArguments(list.items()) : list.items();
             return new YamlNode.Items(
-                    list.items().stream()
-                            .map(item -> redact(path + "[0]", item))
-                            .toList(),
-                    node.place());
+                    items.stream().map(item -> redact(path + "[0]", item)).toList(), node.place());
         }
         String text = ((YamlNode.Scalar) node).text();
         boolean isMasked =
                 isSecret(path) && !text.isEmpty() && !REFERENCE.matcher(text).matches();
         String redacted = isMasked ? Secrets.MASK : Secrets.redact(text);
         return redacted.equals(text) ? node : new YamlNode.Scalar(redacted, true, node.place());
+    }
+
+    private static List<YamlNode> redactArguments(List<YamlNode> command) {
+        List<String> words = command.stream().map(YamlText::shown).toList();
+        List<String> redacted = CommandSecrets.redact(words);
+        return IntStream.range(0, words.size())
+                .mapToObj(i -> redacted.get(i).equals(words.get(i))
+                        ? command.get(i)
+                        : new YamlNode.Scalar(
+                                redacted.get(i), true, command.get(i).place()))
+                .toList();
     }
 }

@@ -13,9 +13,11 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import org.waggle.common.failure.CommandSecrets;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.failure.Secrets;
 import org.waggle.common.storage.UserEnvironment;
 import org.waggle.executor.call.guard.Background;
 import org.waggle.executor.call.http.Service;
@@ -42,6 +44,7 @@ final class ServerProcess implements AutoCloseable {
     }
 
     private final Process process;
+    private final List<String> secrets;
     private final Writer input;
     private final CompletableFuture<String> lost = new CompletableFuture<>();
     private final AtomicReference<String> errors = new AtomicReference<>("");
@@ -54,6 +57,7 @@ final class ServerProcess implements AutoCloseable {
 
     /** Starts the process, and passes each line of its output to {@code lines} on another thread. */
     ServerProcess(List<String> command, Consumer<String> lines) {
+        secrets = CommandSecrets.of(command);
         process = start(command);
         input = process.outputWriter(UTF_8);
         RUNNING.add(this);
@@ -100,7 +104,8 @@ final class ServerProcess implements AutoCloseable {
     }
 
     private String exitReason() {
-        String last = OneLine.of(String.valueOf(errors.get()).strip());
+        String last =
+                OneLine.of(Secrets.mask(String.valueOf(errors.get()), secrets).strip());
         return "it exited with code " + process.exitValue() + (last.isEmpty() ? "" : "; standard error: " + last);
     }
 

@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.waggle.common.failure.CommandSecrets;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.Secrets;
 import reactor.core.publisher.Mono;
@@ -31,7 +32,7 @@ final class StdioConnection implements Connection, McpClientTransport {
     private final ServerProcess process;
 
     StdioConnection(List<String> command, McpJsonMapper json) {
-        this.name = Secrets.redact(String.join(" ", command));
+        this.name = Secrets.redact(String.join(" ", CommandSecrets.redact(command)));
         this.json = json;
         this.process = new ServerProcess(command, this::receive);
     }

@@ -133,6 +133,15 @@ class McpTest {
                         RunException.class, e -> assertThat(e.kind()).isEqualTo(FailureKind.RESOURCE));
     }
 
+    @Test
+    void aFailureShowsNoSecretArgument() {
+        List<String> command = List.of("sh", "-c", "echo bad $2 >&2; exit 1", "server", "--api-key", "honey");
+
+        assertThatThrownBy(() -> open(stdio(command, 60)))
+                .hasMessageNotContaining("honey")
+                .hasMessageEndingWith("standard error: bad ***");
+    }
+
     /** Starts a server that ignores its input, and waits. */
     static final class Executor {
         private Executor() {}
