@@ -68,6 +68,7 @@ def test_a_reward_model_gives_the_mean_of_its_scores_while_the_policy_generates(
     expected = fmean(row.score for row in judge.score(generated, reply="prediction").collect())
 
     assert waggle.RewardEvaluator(judge).evaluate(generated) == pytest.approx(expected, abs=1e-5)
+    assert fmean(row.score for row in judge.score(generated).collect()) == expected
 
 
 def test_a_row_to_which_no_reward_applies_is_an_error(answered):

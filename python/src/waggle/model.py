@@ -270,8 +270,8 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
 
         Args:
             table, question, precision, quantization: As for `transform`.
-            reply: The column of completions; by default the "answer" that `transform` added, else the one that SFT would
-                train on. Of a column of whole conversations, the final assistant turn is scored.
+            reply: The column of completions; by default the "answer" or "prediction" that `transform` added, else the one
+                that SFT would train on. Of a column of whole conversations, the final assistant turn is scored.
             score: The new column.
         """
         rows = table_or_files(table, self._input(question), exact=False)

@@ -17,8 +17,6 @@ import org.waggle.executor.rollout.inference.InferenceModel;
  * @param path the column's name, spelled as in the role mapping
  */
 record CompletionColumn(TableInputs inputs, String path) {
-    private static final String PREDICTION = "prediction";
-
     /**
      * Resolves the completion column {@code reply}. That column never becomes part of the prompt, whatever its name.
      *
@@ -62,15 +60,16 @@ record CompletionColumn(TableInputs inputs, String path) {
     }
 
     /**
-     * Returns the column to score by default: a typed prediction or an {@code answer} that {@code transform} wrote, or
-     * else the column that SFT would train on.
+     * Returns the column to score by default: the one that {@code transform} wrote, or else the column that SFT would
+     * train on.
      *
      * @throws RunException if the table has neither column, or another {@code answer} beside the latter
      */
     static String usual(TableInputs inputs) {
-        if (written(inputs.table(), PREDICTION).endsWith(TypedPredictions.TEXT)) {
-            return PREDICTION;
-        }
+        return TrainedColumns.written(inputs.table()).orElseGet(() -> given(inputs));
+    }
+
+    private static String given(TableInputs inputs) {
         Map<String, String> roles = inputs.roles();
         Optional<String> trained = Stream.of(RowTask.COMPLETION, RowTask.ANSWER, RowTask.MESSAGES)
                 .flatMap(role -> Stream.ofNullable(roles.get(role)))
@@ -78,8 +77,7 @@ record CompletionColumn(TableInputs inputs, String path) {
                 .findFirst()
                 .or(() -> Optional.of(inputs.prompt()).filter(column -> RowTask.isPlainText(roles)));
         if (inputs.table().has(RowTask.ANSWER)) {
-            boolean isGenerated = inputs.table().has(RowTask.ANSWER + TableModel.REASON);
-            trained.filter(column -> !isGenerated && !inputs.table().areSame(column, RowTask.ANSWER))
+            trained.filter(column -> !inputs.table().areSame(column, RowTask.ANSWER))
                     .ifPresent(column -> {
                         throw RunException.input(
                                 "Cannot infer which column to score: the table has answer and %s (name one with reply=)",

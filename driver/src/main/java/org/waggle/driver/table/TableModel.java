@@ -321,8 +321,8 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
     }
 
     /**
-     * Returns the column that is scored by default: a generated {@code answer}, or else the one that SFT would train
-     * on.
+     * Returns the column that is scored by default: the one that {@code transform} wrote, or else the one that SFT
+     * would train on.
      *
      * @throws RunException if there is none, or another {@code answer} competes with it
      */

@@ -105,7 +105,8 @@ public record TableRewards(String reward, String prediction, String input, Strin
     }
 
     private StructField output(TableColumns columns) {
-        String name = prediction.isEmpty() ? TrainedColumns.written(columns) : prediction;
+        String name =
+                prediction.isEmpty() ? TrainedColumns.written(columns).orElse(TrainedColumns.PREDICTION) : prediction;
         Resolved column = columns.find(name)
                 .orElseThrow(() -> RunException.input(
                         "Unknown column: %s (the table has %s; evaluate the result of transform, or set predictionCol)",

@@ -1,5 +1,11 @@
 package org.waggle.driver.table;
 
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.DoubleType;
+import org.apache.spark.sql.types.StringType;
 import org.apache.spark.sql.types.StructType;
 import org.waggle.common.recipe.resolve.NamedColumns;
 import org.waggle.driver.dataset.source.TableSchemaInference;
@@ -15,6 +21,9 @@ public final class TrainedColumns {
      * inferred.
      */
     public static final String DEFAULT_INPUT = "question";
+
+    static final String PREDICTION = "prediction";
+    private static final String ANSWER = "answer";
 
     private TrainedColumns() {}
 
@@ -34,14 +43,32 @@ public final class TrainedColumns {
      */
     public static String output(StructType schema) {
         TableColumns columns = TableColumns.of(schema);
-        return columns.isFree("answer") && columns.isFree("answer" + TableModel.REASON) ? "answer" : "prediction";
+        return columns.isFree(ANSWER) && columns.isFree(ANSWER + TableModel.REASON) ? ANSWER : PREDICTION;
     }
 
     /**
-     * Returns the column of a result that {@link #output} has named. Its column of reasons tells it from a given one.
+     * Returns the column of completions that {@link #output} has named, if the table has one. Its column of reasons
+     * tells it from a given one. Where the reasons were dropped, it is a {@code prediction} of texts.
      */
-    static String written(TableColumns result) {
-        return result.isFree("prediction") && !result.isFree("answer" + TableModel.REASON) ? "answer" : "prediction";
+    static Optional<String> written(TableColumns result) {
+        Optional<DataType> prediction = result.find(PREDICTION)
+                .map(column -> TypedPredictions.texts(result, column.field()).dataType());
+        // Scores have reasons too.
+        if (prediction.filter(type -> !(type instanceof DoubleType)).isPresent()
+                && !result.isFree(PREDICTION + TableModel.REASON)) {
+            return Optional.of(PREDICTION);
+        }
+        if (prediction.filter(StringType.class::isInstance).isPresent()) {
+            return Optional.of(isBeforeItsReason(result) ? ANSWER : PREDICTION);
+        }
+        return Optional.of(ANSWER).filter(name -> !result.isFree(name) && !result.isFree(name + TableModel.REASON));
+    }
+
+    /** An output that was renamed leaves {@code answer_reason} behind, and the references may have taken its name. */
+    private static boolean isBeforeItsReason(TableColumns result) {
+        return Collections.indexOfSubList(
+                        List.of(result.schema().fieldNames()), List.of(ANSWER, ANSWER + TableModel.REASON))
+                >= 0;
     }
 
     /** Returns the label that SFT takes from a table if only its input is named; empty for none. */
