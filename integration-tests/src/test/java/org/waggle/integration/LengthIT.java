@@ -103,6 +103,19 @@ class LengthIT {
     }
 
     @Test
+    void lengtheningKeepsEachResultOfAFinishedRunAndNoOtherCheckpoint() throws IOException {
+        RunFiles run = train("run", "{type: sft, batch-size: 4, steps: 2}", "--save-steps 1");
+
+        assertThat(resume(run, "--steps 4").code()).isZero();
+        run.deleteCheckpoint(4);
+        assertThat(resume(run, "--steps 5").code()).isZero();
+        assertThat(resume(run, "--steps 7").code()).isZero();
+
+        assertThat(run.checkpoints()).containsExactly(2, 5, 7);
+        assertThat(Waggle.run("audit", run.root().toString()).code()).isZero();
+    }
+
+    @Test
     void aRunStopsAtTheSameStepAfterAResumeAndYieldsItsBestModel() throws IOException {
         RunFiles run = train(
                 "run", PEAKED.formatted("{patience: 2}"), "--metric-for-best-model train/lr --load-best-model-at-end");

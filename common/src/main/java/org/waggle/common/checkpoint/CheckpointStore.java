@@ -36,6 +36,7 @@ public final class CheckpointStore {
     /** File name of a checkpoint's manifest. */
     public static final String MANIFEST = "manifest.json";
 
+    private static final String KEEP = "keep";
     private static final Pattern FOLDER = Pattern.compile("step-(\\d{6,9})");
     static final String REMEDY = "(remove that folder to fall back to the previous checkpoint)";
     private static final int BUFFER_BYTES = 1 << 20;
@@ -212,8 +213,25 @@ public final class CheckpointStore {
         }
     }
 
+    /** Marks a committed checkpoint as one that is never pruned. Needs no lease, and does nothing if there is none. */
+    public void keep(int step) {
+        if (storage.exists(new Path(folder(step), MANIFEST)) && !isKept(step)) {
+            storage.putOnce(new Path(folder(step), KEEP), new byte[0]);
+        }
+    }
+
+    /** Returns whether any checkpoint has the mark of {@link #keep}. */
+    public boolean keepsAny() {
+        return steps().stream().anyMatch(this::isKept);
+    }
+
+    private boolean isKept(int step) {
+        return storage.exists(new Path(folder(step), KEEP));
+    }
+
     /**
-     * Deletes old checkpoints, including uncommitted ones before the newest committed one.
+     * Deletes old checkpoints, including uncommitted ones before the newest committed one. Those that are marked to
+     * {@link #keep} stay.
      *
      * @param keepLast number of recent checkpoints to keep, at least 1; recovery checkpoints do not count
      * @param lasting further steps to keep, such as the best one
@@ -233,7 +251,8 @@ public final class CheckpointStore {
                     && !finished.isEmpty()
                     && step.getAsInt() < finished.get(finished.size() - 1)
                     && !newest.contains(step.getAsInt())
-                    && !lasting.contains(step.getAsInt())) {
+                    && !lasting.contains(step.getAsInt())
+                    && !isKept(step.getAsInt())) {
                 remove(status.getPath());
             }
         }

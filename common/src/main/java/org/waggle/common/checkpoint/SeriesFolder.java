@@ -19,6 +19,14 @@ public record SeriesFolder(Path root) {
     private static final String RUNS = "runs";
     private static final Pattern RUN = Pattern.compile("\\d{6,9}");
 
+    /** Returns whether a run belongs to a series. */
+    public static boolean isOfSeries(Storage storage, RunFolder run) {
+        Path runs = run.root().getParent();
+        return RUN.matcher(run.name()).matches()
+                && runs.getName().equals(RUNS)
+                && storage.exists(new SeriesFolder(runs.getParent()).lease());
+    }
+
     /** The folder of the {@link Lease}, which lets only one driver at a time add a run. */
     public Path lease() {
         return new Path(root, "lease");

@@ -46,7 +46,7 @@ public sealed interface ScheduledRecipe extends Component {
 
             @Default("7")
             @Doc(
-                    "Number of most recent runs to keep, in addition to the promoted run and the next run's starting point.")
+                    "Number of most recent runs to keep, in addition to the promoted run, the next run's starting point, and those that other runs need.")
             int keepRuns)
             implements ScheduledRecipe {
         public Series {

@@ -30,6 +30,15 @@ record LengthChange(Storage storage, RunFolder folder) {
         return !changed.isEmpty();
     }
 
+    /** Keeps the result of a run that has finished at its stored length, since anything may have been built on it. */
+    void keepResult(Recipe stored) {
+        CheckpointStore store = new CheckpointStore(storage, folder.checkpoints());
+        Recipe resolved = Lengths.of(store).resolve(stored);
+        store.latest()
+                .filter(last -> resolved.hasAllSteps() && last.step() == resolved.totalSteps())
+                .ifPresent(last -> store.keep(last.resultStep()));
+    }
+
     /** Throws a {@link RunException} if a run has finished more steps than its recipe has. */
     static void requireSteps(Recipe recipe, RunFolder folder, int finished) {
         if (finished > recipe.totalSteps()) {

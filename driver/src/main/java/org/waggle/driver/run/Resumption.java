@@ -95,7 +95,11 @@ public final class Resumption {
      */
     public void store(JavaSparkContext spark, RunConsole console) {
         new StoredRun(storage, folder).migrate(components, console);
-        boolean hasNewLength = new LengthChange(storage, folder).isChanged(stored, resumed);
+        LengthChange length = new LengthChange(storage, folder);
+        boolean hasNewLength = length.isChanged(stored, resumed);
+        if (hasNewLength) {
+            length.keepResult(stored);
+        }
         Recipe tracked = Records.with(corrected, "trackers", resumed.trackers());
         Recipe lasting = hasNewLength ? Records.with(tracked, "phases", resumed.phases()) : tracked;
         if (corrections.overrides().isEmpty()) {

@@ -25,6 +25,7 @@ import org.waggle.driver.dataset.tables.ReferenceCheck;
 import org.waggle.driver.dataset.tables.TableSnapshots;
 import org.waggle.driver.observe.progress.RunWarnings;
 import org.waggle.driver.observe.progress.StrictWarnings;
+import org.waggle.driver.run.input.NamedCheckpoints;
 import org.waggle.driver.run.input.PhaseData;
 import org.waggle.driver.run.input.RowCounts;
 import org.waggle.driver.run.input.RunData;
@@ -88,6 +89,8 @@ public record RunSetup(
     /** {@code data} writes the run's data before the recipe's datasets are opened, and counts the problems. */
     private Optional<Created> of(Path root, ToLongBiFunction<Recipe, RunFolder> data, int minProblems) {
         Storage storage = HadoopSettings.storage(spark);
+        // Preparing the data may take longer than a running run keeps a checkpoint.
+        new NamedCheckpoints(storage, new RunFolder(root)).keep(recipe);
         Components.all(recipe, Component.class).forEach(Component::checkSetup);
         Recipe prepared = new ClusterResources(spark).prepare(recipe);
         new ClusterLibraries(spark).require(recipe);

@@ -36,6 +36,7 @@ import org.waggle.driver.observe.status.RunState;
 import org.waggle.driver.report.track.Trackers;
 import org.waggle.driver.run.input.CodeHistory;
 import org.waggle.driver.run.input.InitialFormat;
+import org.waggle.driver.run.input.NamedCheckpoints;
 import org.waggle.driver.run.input.RowCounts;
 import org.waggle.driver.run.input.RunResources;
 import org.waggle.driver.run.journal.Failures;
@@ -150,6 +151,7 @@ public final class TrainingRun {
         try {
             console.open(storage, folder);
             recipe = new RunResources(spark, folder).prepare(recipe, Lengths.of(store), ended(store));
+            new NamedCheckpoints(storage, folder).keep(recipe);
             placement = RunPlacement.of(spark, recipe, folder, console, stop);
 
             Finished finished =

@@ -225,7 +225,9 @@ public final class Series {
         List<Integer> kept = closed.subList(Math.max(0, closed.size() - keep), closed.size());
         int promoted = history.promoted().map(SeriesResult::run).orElse(0);
         for (int run : folder.runs(storage)) {
-            if (run < kept.get(0) && run != promoted) {
+            if (run < kept.get(0)
+                    && run != promoted
+                    && !new CheckpointStore(storage, folder.run(run).checkpoints()).keepsAny()) {
                 delete(folder.run(run));
             }
         }
