@@ -53,6 +53,7 @@ public final class PythonProcess {
             "remote",
             "variables",
             "texts",
+            "roles",
             "rewards",
             "adapters",
             "schemas",

@@ -13,8 +13,9 @@ import org.waggle.executor.call.python.PythonCode;
  * signature accepts, and returns a list of numbers. The worker calls it like a {@link TrlReward} instead if it reads a
  * conversation as messages, or requires an argument that only TRL passes.
  */
-@Doc("A Python function f(prompts, completions, answer, **columns) that takes lists of strings and returns a list"
-        + " of numbers. One that reads them as messages is called as a TRL function.")
+@Doc(
+        "A Python function f(prompts, completions, answer, **columns) that takes lists and returns a list"
+                + " of numbers. Prompts and completions are strings; one that reads them as messages is called as a TRL function.")
 public record PythonReward(
         @Shorthand("(?s).*\\.py")
         @Resource(Resource.Kind.PYTHON)

@@ -19,6 +19,7 @@ from waggle_worker.errors import UsageError
 from waggle_worker.images import PromptImages
 from waggle_worker.outputs import output_keywords, require_outputs
 from waggle_worker.results import decoded
+from waggle_worker.roles import with_types
 from waggle_worker.texts import AS_MESSAGES, READS, Text
 from waggle_worker.threads import MAIN
 
@@ -50,7 +51,7 @@ def image_keyword(signature: inspect.Signature, images: PromptImages, size: int)
 
 
 def text_keywords(function: Callable[..., Any], request: dict[str, Any]) -> dict[str, Any]:
-    """Returns the arguments of a reward of `type: python`. Text columns take precedence over typed ones of the same name."""
+    """Returns the arguments of a reward of `type: python`, with the roles as text."""
     keywords = {**request["text"], **output_keywords(function, request)}
     try:
         typed = accepted(inspect.signature(function), request["typed"])
@@ -113,11 +114,26 @@ def probed(function: Callable[..., Any], request: dict[str, Any]) -> dict[str, A
 def call_with_text(function: Callable[..., Any], request: dict[str, Any], string: type[str] = str) -> dict[str, Any]:
     """Calls a function with its prompts and completions as instances of `string`. It must return a number for each."""
     request["text"].update({name: list(map(string, request["text"][name])) for name in ("prompts", "completions")})
-    seed_generators(request["seed"])
-    response = trl_response(MAIN.wait(function(**text_keywords(function, request))), size_of(request), Logs())
+    response = trl_response(plain_result(function, request), size_of(request), Logs())
     if None in response["scores"]:
         raise UsageError("it returned None or NaN, but must return a number (only with type: trl does None skip a completion)")
     return response
+
+
+def plain_result(function: Callable[..., Any], request: dict[str, Any]) -> Any:
+    """Calls a function with typed roles, and again with the JSON text of lists and dicts if it tried to parse one."""
+
+    def call(report: Callable[[], None] | None) -> Any:
+        seed_generators(request["seed"])
+        return MAIN.wait(function(**with_types(text_keywords(function, request), request, report)))
+
+    parsed: list[bool] = []
+    try:
+        result = call(lambda: parsed.append(True))
+    except Exception:
+        if not parsed:
+            raise
+    return call(None) if parsed else result
 
 
 def scores_of(result: Any) -> Any:

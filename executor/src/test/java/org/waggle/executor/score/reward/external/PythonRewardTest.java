@@ -145,7 +145,7 @@ class PythonRewardTest {
         async def reward(completions, *, target): return [target == [12]]
         import functools; f = lambda prompts, completions, answer, level: [1]; reward = functools.wraps(f)(lambda **c: f(**c))
         """)
-    void namedColumnsStayTextAndOthersArriveTypedIfTheSignatureTakesThem(String source) throws IOException {
+    void rolesEqualTheirTextAndOtherColumnsArriveTypedIfTheSignatureTakesThem(String source) throws IOException {
         String row = "{\"nums\": [3, 4], \"target\": 12, \"answer\": 12, \"level\": 3, \"note\": null}";
         Problem problem = new Problem("p", "Make 12.", "12", Map.of("level", "3", ReservedExtra.COLUMNS, row));
 
@@ -153,6 +153,42 @@ class PythonRewardTest {
                         .score(Examples.group(problem, "3*4"), Examples.CONTEXT)
                         .values())
                 .containsExactly(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '~', quoteCharacter = '`', textBlock = """
+        ["Paris","City of Paris"] ~ Paris     ~ Rome      ~ any(each in c for each in a)
+        ["Paris","City of Paris"] ~ Paris     ~ Rome      ~ c in ([a] if isinstance(a, str) else a)
+        ["Paris","City of Paris"] ~ Paris     ~ Rome      ~ c in json.loads(a)
+        ["Paris","City of Paris"] ~ Paris     ~ Rome      ~ c in ast.literal_eval(a)
+        {"n":1}                   ~ {"n": 1}  ~ {"n": 2}  ~ json.loads(c) == a == pickle.loads(pickle.dumps(a))
+        {"n":1}                   ~ {"n": 1}  ~ {"n": 2}  ~ json.loads(c) == json.loads(a)
+        {"n":1}                   ~ {"n":1}   ~ {"n":2}   ~ c == a and c == a.strip() == str(a)
+        7                         ~ 7         ~ 8         ~ int(c) == a
+        7                         ~ 7         ~ 8         ~ c.strip() == a and a in c and c in {a} and "=" + a == "=7"
+        0.5                       ~ 0.501     ~ 0.6       ~ abs(float(c) - a) < 0.1 * a
+        1                         ~ B         ~ A         ~ c == "ABCD"[a]
+        false                     ~ no        ~ yes       ~ (c == "yes") == a == bool(a) and a == "false"
+        """)
+    void aTypedAnswerServesAsItsValueAndAsItsText(String answer, String right, String wrong, String test)
+            throws IOException {
+        PythonReward reward = written("roles.py", """
+            import ast, json, pickle
+
+            def _score(c, a):
+                try:
+                    return float(%s)
+                except Exception:
+                    return 0
+
+            def reward(completions, answer):
+                return list(map(_score, completions, answer))
+            """.formatted(test));
+        Problem problem = new Problem("p", "?", answer, Map.of(ReservedExtra.COLUMNS, "{\"answer\": " + answer + "}"));
+
+        assertThat(reward.score(Examples.group(problem, right, wrong), Examples.CONTEXT)
+                        .values())
+                .containsExactly(1, 0);
     }
 
     @Test
