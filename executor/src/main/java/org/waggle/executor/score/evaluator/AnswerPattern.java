@@ -6,6 +6,7 @@ import com.google.re2j.PatternSyntaxException;
 import java.util.List;
 import java.util.Optional;
 import org.waggle.common.data.Completion;
+import org.waggle.common.data.Problem;
 import org.waggle.common.failure.Check;
 import org.waggle.executor.score.reward.math.DistinctAnswers;
 
@@ -13,7 +14,7 @@ import org.waggle.executor.score.reward.math.DistinctAnswers;
 public final class AnswerPattern {
     /** The description of the recipe key. */
     public static final String DOC = "RE2 regular expression that extracts the answer: the last non-empty match, or its"
-            + " first capture group. Without one, final answers are read and compared as by the reward math.";
+            + " first capture group. Without one, final answers are compared: JSON by value, math as by the reward math, and other text without letter case.";
 
     private AnswerPattern() {}
 
@@ -31,9 +32,9 @@ public final class AnswerPattern {
      *
      * @param expression one that {@link #check} has accepted; empty for the final answers
      */
-    public static List<Optional<String>> answers(String expression, List<Completion> completions) {
+    public static List<Optional<String>> answers(String expression, Problem problem, List<Completion> completions) {
         if (expression.isEmpty()) {
-            return completions.stream().map(new DistinctAnswers()::of).toList();
+            return completions.stream().map(new DistinctAnswers(problem)::of).toList();
         }
         Pattern pattern = Pattern.compile(expression);
         return completions.stream().map(each -> last(pattern, each.text())).toList();

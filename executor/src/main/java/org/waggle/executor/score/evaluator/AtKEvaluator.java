@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntToDoubleFunction;
 import java.util.stream.Collectors;
-import org.waggle.common.data.Completion;
+import org.waggle.common.data.Group;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.data.Scores;
@@ -31,7 +31,7 @@ public interface AtKEvaluator extends ChannelEvaluator {
      *
      * @param right whether each completion is correct, [completions]
      */
-    IntToDoubleFunction metricAtK(List<Completion> completions, boolean[] right);
+    IntToDoubleFunction metricAtK(Group group, boolean[] right);
 
     @Override
     default SortedSet<String> metrics() {
@@ -45,7 +45,7 @@ public interface AtKEvaluator extends ChannelEvaluator {
     @Override
     default SortedMap<String, Double> measure(ScoredGroup group) {
         boolean[] right = right(group);
-        IntToDoubleFunction worth = metricAtK(group.group().completions(), right);
+        IntToDoubleFunction worth = metricAtK(group.group(), right);
         SortedMap<String, Double> measured = new TreeMap<>();
         k().stream()
                 .filter(count -> count <= right.length)

@@ -8,15 +8,16 @@ import java.util.TreeMap;
 import java.util.function.IntToDoubleFunction;
 import org.waggle.common.data.Auto;
 import org.waggle.common.data.Choice;
-import org.waggle.common.data.Completion;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
+import org.waggle.common.data.Group;
 import org.waggle.common.data.SamplingSettings;
 
 /**
  * An unbiased estimate, from n completions, of the accuracy of majority voting over k: the exact mean over all subsets
  * of size k ({@link MajorityVoteEstimator}). Ties are broken uniformly at random. A completion without an answer does
- * not vote, and an answer is correct if its first completion is.
+ * not vote, and the winning answer earns the fraction of its completions that are correct, since a vote returns any of
+ * them.
  *
  * <p>Paper: Self-consistency (arXiv:2203.11171), which votes once over all completions: k = n.
  */
@@ -53,11 +54,11 @@ public record MajorityAtK(
     }
 
     @Override
-    public IntToDoubleFunction metricAtK(List<Completion> completions, boolean[] right) {
-        List<Optional<String>> given = AnswerPattern.answers(answer, completions);
+    public IntToDoubleFunction metricAtK(Group group, boolean[] right) {
+        List<Optional<String>> given = AnswerPattern.answers(answer, group.problem(), group.completions());
         SortedMap<String, MajorityVoteEstimator.Answer> answers = new TreeMap<>();
         for (int i = 0; i < right.length; i++) {
-            MajorityVoteEstimator.Answer one = new MajorityVoteEstimator.Answer(1, right[i]);
+            MajorityVoteEstimator.Answer one = new MajorityVoteEstimator.Answer(1, right[i] ? 1 : 0);
             given.get(i).ifPresent(text -> answers.merge(text, one, MajorityVoteEstimator.Answer::and));
         }
         return new MajorityVoteEstimator(right.length, new ArrayList<>(answers.values()))::correct;

@@ -7,11 +7,12 @@ import java.util.List;
  *
  * <pre>maj@k = Σ_a right(a) Σ_j C(c_a, j) Σ_t W(k - j, t) / (t + 1) / C(n, k)</pre>
  *
- * Here c_a is the number of votes for answer a among all n. W(m, t) is the number of ways to choose m of the other
- * completions so that no other answer has more than j votes and exactly t have j.
+ * Here c_a is the number of votes for answer a among all n, and right(a) the fraction of them that are correct. W(m, t)
+ * is the number of ways to choose m of the other completions so that no other answer has more than j votes and exactly
+ * t have j.
  *
  * <p>Sampling subsets instead would add noise that the standard error over problems does not show. Counts are float64,
- * which suffices for n = 1000. Equal answers are assumed to be equally correct; two spellings are different answers.
+ * which suffices for n = 1000.
  *
  * @param completions n, including completions without an answer
  * @param answers the distinct answers, with their votes
@@ -21,12 +22,12 @@ record MajorityVoteEstimator(int completions, List<Answer> answers) {
      * An answer.
      *
      * @param votes completions that give it
-     * @param right whether it is correct
+     * @param right how many of them are correct
      */
-    record Answer(int votes, boolean right) {
-        /** Adds another completion's votes, keeping the correctness of the first. */
+    record Answer(int votes, int right) {
+        /** Adds another completion's votes. */
         Answer and(Answer other) {
-            return new Answer(votes + other.votes, right);
+            return new Answer(votes + other.votes, right + other.right);
         }
     }
 
@@ -35,8 +36,11 @@ record MajorityVoteEstimator(int completions, List<Answer> answers) {
         double favourable = 0;
         for (int winner = 0; winner < answers.size(); winner++) {
             Answer answer = answers.get(winner);
-            for (int votes = 1; answer.right() && votes <= Math.min(answer.votes(), k); votes++) {
-                favourable += binomial(answer.votes(), votes) * won(winner, votes, k - votes);
+            for (int votes = 1; answer.right() > 0 && votes <= Math.min(answer.votes(), k); votes++) {
+                favourable += binomial(answer.votes(), votes)
+                        * won(winner, votes, k - votes)
+                        * answer.right()
+                        / answer.votes();
             }
         }
         return favourable / binomial(completions, k);

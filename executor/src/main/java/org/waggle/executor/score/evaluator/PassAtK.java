@@ -5,9 +5,9 @@ import java.util.function.IntToDoubleFunction;
 import java.util.stream.IntStream;
 import org.waggle.common.data.Auto;
 import org.waggle.common.data.Choice;
-import org.waggle.common.data.Completion;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
+import org.waggle.common.data.Group;
 import org.waggle.common.data.SamplingSettings;
 
 /**
@@ -47,7 +47,7 @@ public record PassAtK(
     }
 
     @Override
-    public IntToDoubleFunction metricAtK(List<Completion> completions, boolean[] right) {
+    public IntToDoubleFunction metricAtK(Group group, boolean[] right) {
         int correct =
                 (int) IntStream.range(0, right.length).filter(i -> right[i]).count();
         return count -> pass(right.length, correct, count);

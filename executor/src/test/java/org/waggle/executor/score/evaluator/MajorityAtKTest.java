@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.common.data.Group;
+import org.waggle.common.data.Problem;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.data.Scores;
 import org.waggle.executor.Examples;
@@ -56,7 +59,7 @@ class MajorityAtKTest {
         // Of 2, 2, 3 there are three pairs: {2, 2} elects 2, the two {2, 3} are ties.
         assertThat(measure(evaluator(3, ".*", 2), "2", "2", "3").get("maj@2")).isCloseTo(2.0 / 3, within(1e-12));
         // Of 2, 2, 2, 3, 3 there are ten triples; those with at least two 2s are 1 + 3 · 2 = 7.
-        assertThat(new MajorityVoteEstimator(5, List.of(new Answer(3, true), new Answer(2, false))).correct(3))
+        assertThat(new MajorityVoteEstimator(5, List.of(new Answer(3, 3), new Answer(2, 0))).correct(3))
                 .isCloseTo(0.7, within(1e-12));
     }
 
@@ -82,6 +85,41 @@ class MajorityAtKTest {
         };
         assertThat(measure(evaluator(7, "", 7), texts).get("maj@7")).isEqualTo(1);
         assertThat(measure(evaluator(7, "(?s).+", 7), texts).get("maj@7")).isZero();
+    }
+
+    @Test
+    void anAnswerEarnsTheFractionOfItsCompletionsThatAreRight() {
+        // All four vote for x, and only the last is right.
+        assertThat(measure(evaluator(4, "x", 1, 4), "x", "x", "x", "x2"))
+                .containsOnly(Map.entry("maj@1", 0.25), Map.entry("maj@4", 0.25));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '~', quoteCharacter = '`', textBlock = """
+        ``      ~ {"status":"paid","qty":2}       ~ {"status":"open","qty":2}        ~ false
+        2       ~ {"status":"paid","qty":2}       ~ {"status":"open","qty":2}        ~ false
+        ``      ~ {"status":"paid","qty":2}       ~ { "qty": 2.0, "status": "paid" } ~ true
+        ``      ~ ["a", 2]                        ~ ["b", 2]                         ~ false
+        ``      ~ Gate 12                         ~ Room 12                          ~ false
+        Gate 12 ~ Gate 12                         ~ Room 12                          ~ false
+        Gate 12 ~ The answer is Gate 12.          ~ Answer: Room 12                  ~ false
+        Gate 12 ~ The answer is Gate 12.          ~ **gate 12**                      ~ true
+        ``      ~ The answer is 12 Oak Street.    ~ The answer is 12 Elm Street.     ~ false
+        ``      ~ SELECT a FROM t WHERE id = 2    ~ SELECT b FROM t WHERE id = 2     ~ false
+        ``      ~ The answer is 12 apples.        ~ So \\boxed{12}                   ~ true
+        ``      ~ 3 * 4 = 12, so she has 12 pens. ~ The total is 12.                 ~ true
+        ``      ~ The answer is B.                ~ B. 42                            ~ true
+        ``      ~ yes                             ~ Yes.                             ~ true
+        ``      ~ no                              ~ No.                              ~ true
+        7       ~ She has 12 apples.              ~ 12                               ~ true
+        7 kg    ~ It weighs 12 kg.                ~ Roughly 12 kg                    ~ true
+        """)
+    void onlyMathIsReducedToItsLastNumber(String truth, String first, String second, boolean areEqual) {
+        Group group = Examples.group(new Problem("p", "?", truth, Map.of()), first, second);
+
+        assertThat(AnswerPattern.answers("", group.problem(), group.completions()).stream()
+                        .distinct())
+                .hasSize(areEqual ? 1 : 2);
     }
 
     @Test

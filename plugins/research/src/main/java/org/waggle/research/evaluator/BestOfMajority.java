@@ -132,8 +132,8 @@ public record BestOfMajority(
     private List<Answer> answers(ScoredGroup group) {
         double[] rewards = AtKEvaluator.scores(judge, group).values();
         double[] truth = AtKEvaluator.scores(channel, group).values();
-        List<Optional<String>> given =
-                AnswerPattern.answers(answer, group.group().completions());
+        List<Optional<String>> given = AnswerPattern.answers(
+                answer, group.group().problem(), group.group().completions());
         Map<String, Answer> answers = new LinkedHashMap<>();
         for (int i = 0; i < truth.length; i++) {
             Answer one = new Answer(i, 1, rewards[i], truth[i] >= threshold);

@@ -33,7 +33,8 @@ public record MajorityVote(
 
     @Override
     public int choose(Rollout rollout, int request, List<Completion> candidates) {
-        List<Optional<String>> answers = AnswerPattern.answers(answer, candidates);
+        List<Optional<String>> answers =
+                AnswerPattern.answers(answer, rollout.requests().get(request).problem(), candidates);
         rollout.spent(request, "candidates_without_answer", (double)
                 answers.stream().filter(Optional::isEmpty).count());
         Map<String, Long> votes = answers.stream()

@@ -35,6 +35,11 @@ final class AnswerFinder {
                 .orElseGet(() -> new Words(Announcement.words(answer)));
     }
 
+    /** Returns whether a text has its answer in a box or on a {@code ####} line. */
+    static boolean isMarked(String text) {
+        return Boxes.last(text).or(() -> marked(text)).isPresent();
+    }
+
     /** Parses the last {@code ####} line that is not a Markdown heading. */
     private static Optional<MathExpression> marked(String text) {
         Optional<MathExpression> last = Optional.empty();
