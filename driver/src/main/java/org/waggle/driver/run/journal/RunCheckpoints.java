@@ -43,6 +43,7 @@ public final class RunCheckpoints {
     private final CheckpointStore store;
     private final CheckpointStage stage;
     private final Ledger ledger;
+    private final TrainedSteps steps;
     private final Lease lease;
     private final Set<Integer> lasting;
 
@@ -64,6 +65,7 @@ public final class RunCheckpoints {
         this.store = new CheckpointStore(storage, folder.checkpoints());
         this.stage = stage;
         this.ledger = new Ledger(storage, folder.ledger());
+        this.steps = new TrainedSteps(context, folder, storage);
         this.lease = lease;
         this.lasting = Set.copyOf(lasting);
     }
@@ -103,7 +105,7 @@ public final class RunCheckpoints {
         Path place = store.begin(step.number());
         List<ChecksummedFile> files = new ArrayList<>(stage.save(place, policies));
         context.specs()
-                .forEach(spec -> ModelFolder.small(spec)
+                .forEach(spec -> ModelFolder.small(steps.recorded(spec, step.phase()))
                         .forEach((name, bytes) ->
                                 files.add(store.write(step.number(), spec.name() + "/" + name, bytes))));
         ObjectNode state = state(step, policies, states);

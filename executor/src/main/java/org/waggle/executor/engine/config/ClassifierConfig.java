@@ -23,6 +23,7 @@ public final class ClassifierConfig {
     private static final String SCORED_TOKEN = "waggle_scored_token";
     private static final String INPUT = "waggle_input";
     private static final String TRUNCATE = "waggle_truncate";
+    private static final String SEPARATOR = "waggle_separator";
     private static final String PADDING = "pad_token_id";
     private static final String LABELS = "id2label";
     private static final String PROBLEM = "problem_type";
@@ -120,6 +121,18 @@ public final class ClassifierConfig {
         return new ClassifierConfig(root.deepCopy().put(TRUNCATE, true));
     }
 
+    /** Returns the text between the steps that the model was trained to score; empty if it scores whole texts. */
+    public String separator() {
+        return node().text(SEPARATOR, "");
+    }
+
+    /** Returns a copy that records the step separator; the empty string records none. */
+    public ClassifierConfig withSeparator(String separator) {
+        ObjectNode changed = root.deepCopy();
+        return new ClassifierConfig(
+                separator.isEmpty() ? changed.without(SEPARATOR) : changed.put(SEPARATOR, separator));
+    }
+
     private ConfigNode node() {
         return new ConfigNode(root, FILE);
     }
@@ -201,9 +214,12 @@ public final class ClassifierConfig {
         return isTrainedHere() && !root.path(PROBLEM).asText().equals(REGRESSION);
     }
 
-    /** Returns a copy without Waggle's prompt format and scored token, for a head that another library trained. */
+    /**
+     * Returns a copy without Waggle's prompt format, scored token and separator, for a head that another library
+     * trained.
+     */
     public ClassifierConfig imported() {
-        return new ClassifierConfig(root.deepCopy().remove(List.of(PROMPTS, SCORED_TOKEN)));
+        return new ClassifierConfig(root.deepCopy().remove(List.of(PROMPTS, SCORED_TOKEN, SEPARATOR)));
     }
 
     /** Returns a copy with the given padding token. */

@@ -68,11 +68,7 @@ public record PosteriorReward(
     private static final Seed SKETCH = new Seed(0).at("sketch");
 
     public PosteriorReward {
-        Check.that(
-                model instanceof ModelReward scorer && scorer.separator().isEmpty(),
-                "model",
-                "another reward",
-                "must be of type model, without a separator");
+        Check.that(model instanceof ModelReward, "model", "another reward", "must be of type model");
         Check.nonNegative("threshold", threshold);
         Check.positive("ridge", ridge);
     }
@@ -187,6 +183,11 @@ public record PosteriorReward(
         if (spec.isEncoder()) {
             throw RunException.input(
                     "Invalid model: %s is an encoder (must be a decoder, whose hidden states can be read)",
+                    scorer().model());
+        }
+        if (!scorer().separatorOf(spec).isEmpty()) {
+            throw RunException.input(
+                    "Invalid model: %s scores steps (must score whole completions; separator: \"\" reads only its last step)",
                     scorer().model());
         }
     }

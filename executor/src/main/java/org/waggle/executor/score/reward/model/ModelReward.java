@@ -72,8 +72,9 @@ public record ModelReward(
                 + " ensemble trained by Waggle.")
         Heads heads,
 
-        @Default("\"\"")
-        @Doc("Step separator for a process reward model, such as a newline; empty for an outcome reward model.")
+        @Default("auto")
+        @Doc("Step separator for a process reward model, such as a newline; empty for an outcome reward model; or"
+                + " auto (that of its training on step labels, else empty).")
         String separator,
 
         @Default("least")
@@ -96,6 +97,8 @@ public record ModelReward(
                 "Quantization of the linear layers: nf4, fp4, none, or auto (as the model is declared, stored or trained).")
         Quantization quantization)
         implements ModelJudge {
+    private static final String AS_TRAINED = "auto";
+
     /** The scale of the score. */
     public enum Output {
         /** The raw output of the head. */
@@ -186,7 +189,7 @@ public record ModelReward(
     @Override
     public void validate(ModelSpec spec) {
         ScoreHead.of(this, spec);
-        if (spec.isEncoder() && !separator.isEmpty()) {
+        if (spec.isEncoder() && !separatorOf(spec).isEmpty()) {
             throw RunException.input(
                     "Invalid separator: reward model %s is an encoder, which scores only whole texts (remove the key, or use a decoder as a process reward model)",
                     model);
@@ -196,6 +199,11 @@ public record ModelReward(
                     "Invalid %s: reward model %s is a decoder (remove the key: it applies only to encoders, such as BERT)",
                     truncate ? "truncate" : "input", model);
         }
+    }
+
+    /** Returns the text between the steps that are scored with this model; empty if it scores whole completions. */
+    public String separatorOf(ModelSpec spec) {
+        return separator.equals(AS_TRAINED) ? ClassifierConfig.of(spec.files()).separator() : separator;
     }
 
     @Override
@@ -252,7 +260,7 @@ public record ModelReward(
                 "",
                 Output.LOGIT,
                 Heads.AUTO,
-                "",
+                AS_TRAINED,
                 OfSteps.LEAST,
                 EncoderInput.AUTO,
                 false,

@@ -29,6 +29,7 @@ final class RewardScorer {
     private final ModelReward reward;
     private final OpenPolicy model;
     private final ScoreHead head;
+    private final String separator;
     private final Pooling pooling;
     private final Prompts prompts;
 
@@ -38,6 +39,7 @@ final class RewardScorer {
         this.model = model;
         this.head = ScoreHead.of(reward, model.spec());
         ClassifierConfig config = ClassifierConfig.of(model.spec().files()).withInput(reward.input());
+        this.separator = reward.separatorOf(model.spec());
         this.pooling = new Pooling(config.padding());
         this.prompts = model.spec().isEncoder()
                 ? model.prompts()
@@ -66,7 +68,7 @@ final class RewardScorer {
     }
 
     private boolean hasSteps() {
-        return !reward.separator().isEmpty();
+        return !separator.isEmpty();
     }
 
     /**
@@ -78,7 +80,9 @@ final class RewardScorer {
         float[][][] values = new SequenceValues(JudgeModel.MICRO_BATCH_TOKENS).withHiddenStates(model, sequences);
         int labels = model.spec().text().values();
         return IntStream.range(0, values.length)
-                .mapToObj(i -> logits(values[i], ends(sequences.get(i).tokens(), completions.get(i)))
+                .mapToObj(i -> logits(
+                                values[i],
+                                new int[] {pooling.length(sequences.get(i).tokens())})
                         .get(0))
                 .map(row -> new Embedded(
                         head.logOdds(Arrays.copyOf(row, labels)), Arrays.copyOfRange(row, labels, row.length)))
@@ -99,7 +103,7 @@ final class RewardScorer {
     private int[] ends(int[] tokens, String text) {
         int end = pooling.length(tokens);
         return hasSteps()
-                ? new ReasoningSteps(reward.separator()).ends(model.tokenizer(), Arrays.copyOf(tokens, end), text)
+                ? new ReasoningSteps(separator).ends(model.tokenizer(), Arrays.copyOf(tokens, end), text)
                 : new int[] {end};
     }
 
