@@ -38,6 +38,11 @@ public final class Secrets {
     /** Matches an HTTP or HTTPS URL, without trailing punctuation from the surrounding sentence. */
     private static final Pattern URL = Pattern.compile("(?i)https?://[^\\s\"']*[^\\s\"':,;.)]");
 
+    /** Matches a part of a URL's path that looks generated, as the token of a hosted MCP server or a webhook does. */
+    private static final Pattern PATH_TOKEN =
+            Pattern.compile("(?<=[^/]/)(?:\\p{XDigit}{8}(?:-?\\p{XDigit}{4}){3}-?\\p{XDigit}{12}(?![^/])"
+                    + "|(?=[^/]*?\\p{Alnum}{20})(?=[^/]*?\\d)(?=[^/]*?[A-Z])[^/]++)");
+
     static final String QUOTED = "\"[^\"\\n]*+\"|'[^'\\n]*+'";
 
     /**
@@ -49,6 +54,7 @@ public final class Secrets {
                     "(headers(?:\\.[\\w-]++)?=)(?!\\{)(?:" + QUOTED + "|[^\"'(\\n]*[^\"'(\\s])",
                     "(authorization[\"']?[:=] *)(?:" + QUOTED + "|(?:(?:bearer|basic) +)?[^\\s,}\"']++)",
                     "((?<=[;?&])\\w{0,30}(?:pwd|token|secret)=)[^\\s;&\"']++",
+                    "(jdbc:oracle:\\w++:[^/@\\s]{1,130}+/)(?:" + QUOTED + "|[^@\\s]{1,130}+)(?=@)",
                     "((?:api[-_]?key|password)[\"']?[:=] *)(?:" + QUOTED + "|[^\\s,;&}\"']++)")
             .map(setting -> Pattern.compile(setting, Pattern.CASE_INSENSITIVE))
             .toList();
@@ -60,10 +66,10 @@ public final class Secrets {
         return NAME.matcher(name).matches() && !PUBLIC_NAME.matcher(name).matches();
     }
 
-    /** Returns one URL, which may be malformed, without its credentials and query. */
+    /** Returns one URL, which may be malformed, without its credentials, its query and the tokens in its path. */
     public static String redactUrl(String url) {
         String bare = USER_INFO.matcher(url).replaceAll("");
-        return bare.contains("?") ? bare.substring(0, bare.indexOf('?')) : bare;
+        return PATH_TOKEN.matcher(bare.split("\\?", 2)[0]).replaceAll(MASK);
     }
 
     /** Returns the text without the secrets of the URLs and settings that it quotes. */

@@ -23,6 +23,11 @@ class SecretsTest {
             s3a://id:honey@hive/sums?.jsonl                                 | s3a://hive/sums?.jsonl
             abfss://container@account/a                                     | abfss://container@account/a
             jdbc:postgresql://db/a?user=bee&password=honey&ssl=1            | jdbc:postgresql://db/a?user=bee&password=***&ssl=1
+            jdbc:oracle:thin:bee/honey@//db:1521/hive                       | jdbc:oracle:thin:bee/***@//db:1521/hive
+            jdbc:oracle:thin:@//db:1521/hive                                | jdbc:oracle:thin:@//db:1521/hive
+            https://x.org/api/s/aG9uZXkgaXMgc3dlZXQgMTIz==/mcp              | https://x.org/api/s/***/mcp
+            https://x.org/123e4567-e89b-12d3-a456-426614174000/sse          | https://x.org/***/sse
+            https://x.org/HuggingFaceTB/SmolLM2-135M-Instruct/config.json   | https://x.org/HuggingFaceTB/SmolLM2-135M-Instruct/config.json
             --reward {headers: {A: "ho}ney", B: honey}, votes: 0}           | --reward {headers: {***}, votes: 0}
             rewards={"headers": {"X-Auth": "honey"}}                        | rewards={"headers": {***}}
             --set rewards.a.headers.X-Auth=Token honey (rewards.a)          | --set rewards.a.headers.X-Auth=*** (rewards.a)
@@ -41,7 +46,18 @@ class SecretsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"http://", "a://b:", "headers: {", "headers= ", "password: '", "authorization: ", "."})
+    @ValueSource(
+            strings = {
+                "http://",
+                "a://b:",
+                "headers: {",
+                "headers= ",
+                "password: '",
+                "authorization: ",
+                ".",
+                "a/",
+                "jdbc:oracle:thin:a/"
+            })
     @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     @Tag("slow")
     void longRepetitiveTextIsRedactedQuickly(String piece) {
