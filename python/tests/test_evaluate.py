@@ -20,7 +20,7 @@ def short(completions, **columns):
 @pytest.fixture(scope="module")
 def model(spark, tmp_path_factory):
     """Has learned to answer USUAL to anything."""
-    rows = spark.createDataFrame([(f"Book {n}.", USUAL, "web") for n in range(40)], COLUMNS)
+    rows = spark.createDataFrame([(f"Book {n}.", USUAL, "web") for n in range(4, 44)], COLUMNS)
     trainer = waggle.Sft(
         TINY_MODEL, inputCol="body", labelCol="booking", steps=50, batch_size=4, learning_rate=0.02, eval_steps=0
     )
@@ -73,13 +73,46 @@ def test_numbers_do_not_depend_on_partitions_and_the_table_is_not_read_again(spa
 
 def test_a_runs_code_scores_only_if_the_user_has_trained_or_named_it(model, table, tmp_path):
     keys = {"steps": 1, "problems": 2, "num_generations": 2, "max_tokens": 2, "eval_strategy": "no"}
-    trained = waggle.Grpo(model, short, **keys).fit(table.dropna(), tmp_path / "rl")
+    trained = waggle.Grpo(model, short, **keys).fit(table.dropna().replace("Book 1.", "Book 4."), tmp_path / "rl")
 
     def rewards(given):
         return {one["metric"]: one["value"] for one in waggle.evaluate(given, table).metrics if "reward/" in one["metric"]}
 
     assert rewards(trained) == rewards(tmp_path / "rl") == {"reward/json": 0, "reward/short": 0.75}
     assert rewards(waggle.Model.load(tmp_path / "rl")) == {"reward/json": 0}
+
+
+def test_rows_that_a_run_or_its_predecessor_trained_on_count_for_no_model(spark, model, table, tmp_path):
+    more = spark.createDataFrame([("Book 1.", USUAL, "web")], COLUMNS)
+    later = waggle.Sft(model, inputCol="body", labelCol="booking", steps=1, eval_strategy="no").fit(more, tmp_path / "later")
+    base = waggle.Model(TINY_MODEL).setParams(maxTokens=1)
+    first = spark.createDataFrame([("Book  7.", USUAL, "web")], COLUMNS)
+
+    result = waggle.evaluate({"base": base, "later": later}, first.union(table))
+
+    assert "Not scored: 16 rows (in the training data of later)" in str(result)
+    assert [value(result, name, "", "records")[1] for name in ("base", "later")] == [5, 5]
+    assert result.rows.where("base.unscored LIKE 'in the training%' AND base.text IS NULL").count() == 16
+    with pytest.raises(waggle.Error, match="no row is left without those in the training data of model"):
+        waggle.evaluate(later, more)
+
+    later.save(str(tmp_path / "copy"))
+    assert waggle.evaluate(tmp_path / "copy", more, max_tokens=1).unscored == []
+
+
+def test_data_that_mark_their_held_out_rows_are_scored_on_those(spark, tmp_path):
+    for split, rows in [("train", 4), ("validation", 2), ("test", 1)]:
+        (tmp_path / f"{split}.csv").write_text("text,mood\n" + f"A {split} row.,good\n" * rows)
+    marked = spark.createDataFrame(
+        [("A.", "good", "train"), ("B.", "good", None), ("C.", "bad", "test")], ["text", "mood", "split"]
+    )
+
+    folder, column, unmarked = (
+        waggle.evaluate(TINY_MODEL, rows, labelCol="mood", max_tokens=1) for rows in (tmp_path, marked, marked.limit(2))
+    )
+
+    assert [value(result, "model", "", "accuracy")[1] for result in (folder, column, unmarked)] == [3, 1, 2]
+    assert column.unscored == [{"reason": "not held out by column split", "rows": 2}]
 
 
 def test_an_untrained_model_predicts_the_classes_of_a_file(tmp_path):

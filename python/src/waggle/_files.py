@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+from typing import Literal
 
 from pyspark.sql import DataFrame
 
@@ -13,12 +14,13 @@ from waggle._tables import any_session, data_frame, has_splits
 from waggle._transport import call
 
 
-def table_or_files(table: object, prompts: str, *, exact: bool) -> DataFrame:
+def table_or_files(table: object, prompts: str, *, exact: bool, splits: Literal["ALL", "EVALUATED"] = "ALL") -> DataFrame:
     """Returns a table as a DataFrame. Files other than Parquet declare no types, so their rows pass through the driver.
 
     Args:
         prompts: The prompt column; empty to infer it.
         exact: As for `data_frame`.
+        splits: Which files of a folder are read; see the JVM's `FileRows.Splits`.
     """
     if isinstance(table, dict) and has_splits(table) and len(table) == 1:
         # load_dataset returns a file as the split train. Of several splits, the caller must choose one.
@@ -27,9 +29,9 @@ def table_or_files(table: object, prompts: str, *, exact: bool) -> DataFrame:
         return data_frame(table, exact=exact)
     spark = any_session()
     path = data_path(spark, table)
-    frame: DataFrame = call(spark, "tables.typed", path)
+    frame: DataFrame = call(spark, "tables.typed", path, splits)
     if frame is None:
         with translated():
-            lines = call(spark, "tables.json", path, prompts).collect()
+            lines = call(spark, "tables.json", path, prompts, splits).collect()
         frame = call(spark, "tables.withImageFolder", path, data_frame([json.loads(line) for (line,) in lines], exact=exact))
     return frame

@@ -66,11 +66,12 @@ def evaluate(
     """Evaluates models by field, class and slice, and compares the later ones with the first on the same rows.
 
     Each model generates once, now, as in `transform`: greedily unless its Params say otherwise. A row without a prompt or a
-    label is left out and counted. Raises Error if there is neither a label nor a reward, no row can be scored, or a reward fails.
+    label is left out and counted, as is one that a model's run has trained on. Raises Error if there is neither a label nor a
+    reward, no row can be scored, or a reward fails.
 
     Args:
         models: A Model, a run, a model folder or a Hub id; a list of these; or a dict of them by name.
-        table: As for `transform`.
+        table: As for `transform`. If its files or a column mark validation or test rows, only those are scored.
         by: Columns, each of whose 20 most frequent values is a slice. Null is one too.
         reward: As for a trainer. By default the rewards of the models' runs, whose stored code then runs. That applies to a
             run that is given by its path, and to a Model that `fit` or `resume` returned, but not to a loaded Model.
@@ -83,7 +84,7 @@ def evaluate(
     slices = [by] if isinstance(by, str) else by or []
     if not isinstance(slices, Sequence) or not all(isinstance(name, str) for name in slices):
         raise ArgumentError(f"Invalid by: {by!r:.80} (must be the name of a column, or a list of names)")
-    rows = table_or_files(table, inputCol or "", exact=True)
+    rows = table_or_files(table, inputCol or "", exact=True, splits="EVALUATED")
     spark, handle = rows.sparkSession, Handle()
     opened = [(name, *_opened(source)) for name, source in named]
     entries = [{"name": name, "model": _limited(model, max_tokens), "run": run} for name, model, run in opened]

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -84,6 +85,34 @@ class EvaluateDataIT {
                 .setReward(reward)
                 .evaluate(SharedSpark.session().read().json(data.toString()));
         assertThat(outcome.out()).isEqualToIgnoringNewLines(result.toString());
+    }
+
+    @Test
+    void aRunIsNotScoredOnItsTrainingRows() throws IOException {
+        String chat = """
+                {"messages": [{"role": "system", "content": "Be brief."}, {"role": "user", "content": "%s"}, \
+                {"role": "assistant", "content": "Yes."}]}
+                """;
+        Path data = Files.createDirectory(folder.resolve("data"));
+        Path train = Files.writeString(data.resolve("train.jsonl"), chat.formatted("One?") + chat.formatted("Two?"));
+        Files.writeString(data.resolve("test.jsonl"), chat.formatted("Three?"));
+        Path mixed = Files.writeString(folder.resolve("mixed.jsonl"), chat.formatted("Two?") + chat.formatted("Four?"));
+        String run = folder.resolve("sft").toString();
+        Waggle.Outcome trained = Waggle.spark(
+                SharedSpark.MASTER,
+                "train",
+                "--method=sft",
+                "--model=" + MODEL,
+                "--data=" + data,
+                "--steps=1",
+                "--run=" + run);
+        assertThat(trained.code()).as(trained.err()).isZero();
+        Function<Path, Waggle.Outcome> compared =
+                rows -> evaluate(MODEL, run, "--data=" + rows, "--reward=random", "--max-tokens=1");
+
+        assertThat(compared.apply(data).out()).contains("on 1 row").doesNotContain("Not scored");
+        assertThat(compared.apply(mixed).out()).contains("on 1 row", "Not scored: 1 row (in the training data of sft)");
+        assertThat(compared.apply(train).err()).contains("no row is left without those in the training data of sft");
     }
 
     @Test

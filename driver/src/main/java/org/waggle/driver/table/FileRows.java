@@ -37,8 +37,16 @@ import org.waggle.executor.prompt.task.BadRowAction;
 import org.waggle.executor.prompt.task.DataFormat;
 import org.waggle.executor.prompt.task.RowTask;
 
-/** The rows of a path's data files, of all splits. */
+/** The rows of a path's data files. */
 public final class FileRows {
+    /** Which files of a dataset are read. */
+    public enum Splits {
+        /** All data files. */
+        ALL,
+        /** The validation and test files if there is a train split beside them, and else all. */
+        EVALUATED
+    }
+
     private final SparkSession spark;
     private final String path;
     private final DataOrigins origins;
@@ -46,17 +54,22 @@ public final class FileRows {
     private final DataOrigin files;
 
     /**
-     * Finds the data files.
+     * Finds the data files of all splits.
      *
      * @throws RunException if there are no data files, or their rows are in several formats
      */
     public FileRows(SparkSession spark, String path) {
+        this(spark, path, Splits.ALL);
+    }
+
+    /** As {@link #FileRows(SparkSession, String)}, for some splits. */
+    public FileRows(SparkSession spark, String path, Splits splits) {
         Storage storage = HadoopSettings.storage(spark);
         this.spark = spark;
         this.path = path;
         this.origins = new DataOrigins(spark, storage);
         this.format = new FileSchemaInference(storage, path).format();
-        this.files = origins.allSplits(path, format);
+        this.files = splits == Splits.ALL ? origins.allSplits(path, format) : origins.forEvaluation(path, format);
         files.warnings().forEach(InferenceHints::print);
         if (files instanceof DataOrigin.Files) {
             UnreadFiles.requireOneFormat(storage, path, format);

@@ -6,6 +6,7 @@ import static org.apache.spark.sql.functions.struct;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.spark.api.java.JavaRDD;
@@ -28,7 +29,7 @@ import org.waggle.driver.table.scorecard.Scorecard;
 
 /**
  * Evaluates models on the rows of a table, and compares the later ones with the first. Each model appends its columns
- * to the same rows, so nothing has to be joined.
+ * to the same rows, so nothing has to be joined. Only the {@link TestRows} are scored.
  *
  * @param reward YAML: one reward or several by name; empty for those of the models' runs
  * @param label the column of labels; empty for the one that the models have learned, if any
@@ -64,25 +65,45 @@ public record TableComparison(String reward, String label, String input, List<St
         Judging judging = Judging.of(this, models, table);
         Composer sum = TextRewards.sum(judging.rewards().declared());
         RowRewards.Sent scorer = RowRewards.of(table, judging.roles(), judging.rewards(), sum, judging.label());
-        requireScorable(table, scorer);
         // Planning checks a model's columns and settings, so no model fails after another has generated.
         InferenceHints.sentTo(
                 repeated -> {},
                 () -> IntStream.range(1, models.size()).forEach(index -> generated(models, index, judging, table)));
         List<JavaRDD<Row>> stages = new ArrayList<>();
+        UnaryOperator<JavaRDD<Row>> staged = rows -> {
+            stages.add(computed(rows));
+            return stages.get(stages.size() - 1);
+        };
         try {
-            Dataset<Row> rows = table;
+            TestRows test = testRows(models, names, judging, table).kept(staged);
+            Dataset<Row> rows = test.remaining();
+            requireScorable(rows, test, scorer);
             for (int index = 0; index < models.size(); index++) {
                 Dataset<Row> generated = generated(models, index, judging, rows);
-                stages.add(computed(generated.javaRDD()));
-                rows = table.sparkSession().createDataFrame(stages.get(index), generated.schema());
+                rows = table.sparkSession().createDataFrame(staged.apply(generated.javaRDD()), generated.schema());
             }
-            Dataset<Row> scored = scored(rows, models, scorer);
+            Dataset<Row> scored = scored(rows, test, models, scorer);
             Scorecard scorecard = new TableScorecard(scored, col(RESULT)).of(names, judging, slicings);
             return new EvaluatedTable(withStructs(scored, names, judging.label() != null), scorecard);
         } finally {
             stages.forEach(stage -> Transfers.unpersist(stage, false));
         }
+    }
+
+    private TestRows testRows(List<Contender> models, List<String> names, Judging judging, Dataset<Row> table) {
+        TestRows rows = TestRows.of(table);
+        for (int index = 0; index < models.size(); index++) {
+            Contender model = models.get(index);
+            String prompts = prompts(models, index, judging, table);
+            rows = rows.unseenBy(
+                    names.get(index),
+                    model.source(),
+                    () -> TableInputs.of(
+                            TableColumns.of(table),
+                            judging.predicting(model.model()).model(),
+                            prompts));
+        }
+        return rows.heldOut(judging.roles().values());
     }
 
     /** Unlike a cached DataFrame, an RDD is released once nothing refers to it. A lost partition is computed again. */
@@ -92,15 +113,19 @@ public record TableComparison(String reward, String label, String input, List<St
         return kept;
     }
 
-    private static void requireScorable(Dataset<Row> table, RowRewards.Sent sent) {
+    private static void requireScorable(Dataset<Row> table, TestRows test, RowRewards.Sent sent) {
         Broadcast<RowRewards> scorer = sent.scorer();
         JavaRDD<String> objections = table.select(sent.values())
                 .javaRDD()
                 .map(row -> ComparedRows.objection(scorer.value(), row.getStruct(0)));
         if (objections.filter(String::isEmpty).isEmpty()) {
             String why = objections.take(1).stream()
-                    .map("no row can be scored; in the first, "::concat)
+                    .map(objection -> test.reason().isEmpty()
+                            ? "no row can be scored; in the first, " + objection
+                            : "no row beside the training rows can be scored; in the first, " + objection)
                     .findFirst()
+                    .or(() -> test.reason()
+                            .map("no row is left without those %s (give rows that no model has trained on)"::formatted))
                     .orElse("it has no rows");
             throw new RunException(FailureKind.INPUT, "Cannot evaluate the table: " + why);
         }
@@ -110,12 +135,15 @@ public record TableComparison(String reward, String label, String input, List<St
         Contender contender = models.get(index);
         boolean isInstructed = !contender.isTrained() || models.stream().allMatch(Contender::isTrained);
         TableModel model = judging.predicting(contender.model()).instructed(isInstructed ? instruction : "");
-        String prompts = input.isEmpty() ? contender.ownInput(TableColumns.of(rows)) : input;
+        return contender.generation().of(model, rows, prompts(models, index, judging, rows), output(index));
+    }
+
+    /** Returns a model's prompt column; empty if it is to infer it. */
+    private String prompts(List<Contender> models, int index, Judging judging, Dataset<Row> rows) {
+        String prompts = input.isEmpty() ? models.get(index).ownInput(TableColumns.of(rows)) : input;
         // Without a label, the first model infers the column as transform does, which refuses to omit part of a prompt.
         boolean isShared = prompts.isEmpty() && (index > 0 || judging.label() != null || hasOwnInput(models, rows));
-        return contender
-                .generation()
-                .of(model, rows, isShared ? TableRoles.ownPrompt(judging.roles()) : prompts, output(index));
+        return isShared ? TableRoles.ownPrompt(judging.roles()) : prompts;
     }
 
     private static boolean hasOwnInput(List<Contender> models, Dataset<Row> rows) {
@@ -132,7 +160,7 @@ public record TableComparison(String reward, String label, String input, List<St
         return TypedPredictions.texts(TableColumns.of(rows), rows.schema().apply(output(index)));
     }
 
-    private static Dataset<Row> scored(Dataset<Row> rows, List<Contender> models, RowRewards.Sent sent) {
+    private static Dataset<Row> scored(Dataset<Row> rows, TestRows test, List<Contender> models, RowRewards.Sent sent) {
         List<Column> read = new ArrayList<>(List.of(sent.values()));
         List<RowRewards.Writer> writers = new ArrayList<>();
         for (int index = 0; index < models.size(); index++) {
@@ -148,7 +176,7 @@ public record TableComparison(String reward, String label, String input, List<St
                 .mapPartitions(new ComparedRows(sent.scorer(), Transfers.broadcast(spark, writers)));
         StructType schema =
                 TableColumns.of(rows).with(RESULT, ComparedRows.RESULT).schema();
-        return rows.sparkSession().createDataFrame(computed(scored), schema);
+        return rows.sparkSession().createDataFrame(computed(test.after(scored, schema.size())), schema);
     }
 
     private static Dataset<Row> withStructs(Dataset<Row> scored, List<String> names, boolean hasLabel) {

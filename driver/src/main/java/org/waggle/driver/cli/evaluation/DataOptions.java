@@ -104,7 +104,9 @@ final class DataOptions {
             throw RunException.input("Cannot write %s: it exists (choose another --out)", out);
         }
         int cores = lazy.context().defaultParallelism();
-        Dataset<Row> rows = new FileRows(SparkSession.builder().getOrCreate(), Objects.requireNonNull(data)).all();
+        Dataset<Row> rows = new FileRows(
+                        SparkSession.builder().getOrCreate(), Objects.requireNonNull(data), FileRows.Splits.EVALUATED)
+                .all();
         // A test set is usually one small file, which would occupy one core.
         Dataset<Row> spread = rows.javaRDD().getNumPartitions() < cores ? rows.repartition(cores) : rows;
         EvaluatedTable result =

@@ -80,6 +80,19 @@ public record DataFiles(Storage storage, DataFormat format) {
         return !split.isEmpty() && (path.equals(trainPath) || hasTrainSplit(files)) ? split : data(path, files);
     }
 
+    /** Returns the held-out and test files of a path that also names a train split, and else all data files. */
+    List<FileStatus> forEvaluation(String path) {
+        List<DataFile> files = readable(path);
+        List<FileStatus> heldOut = select(files, Use.HELD_OUT);
+        return heldOut.isEmpty() || !hasTrainSplit(files)
+                ? data(path, files)
+                : Stream.concat(
+                                heldOut.stream(),
+                                otherTests(path, List.of(path)).stream().flatMap(List::stream))
+                        .distinct()
+                        .toList();
+    }
+
     /**
      * Returns the files of each test split that is passed over for other held-out data.
      *

@@ -91,6 +91,11 @@ public record DataOrigins(SparkSession spark, Storage storage) {
         return files(path, format, finder -> finder.all(path));
     }
 
+    /** As {@link #allSplits}, but only the held-out and test splits if there is a train split beside them. */
+    public DataOrigin forEvaluation(String path, DataFormat format) {
+        return files(path, format, finder -> finder.forEvaluation(path));
+    }
+
     /** Infers the column of each role in the training data of a path. */
     public SortedMap<String, String> columns(String path, DataFormat format, ReadingModel model) {
         return files(path, format) instanceof DataOrigin.Rows table

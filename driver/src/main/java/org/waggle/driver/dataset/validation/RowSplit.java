@@ -125,6 +125,11 @@ public record RowSplit(
                         : statusOf(Marks.VALIDATION, RowStatus.VALIDATION));
     }
 
+    /** Returns whether a value in a column of marks makes its row a validation or test row. */
+    public static boolean holdsOut(String column, String value) {
+        return named(column, value).filter(SplitName::isHeldOut).isPresent();
+    }
+
     /**
      * Returns the split that a column's value names or flags. A row that is flagged as no training row is a test row.
      */

@@ -74,7 +74,7 @@ public record StoredPaths(Storage storage, RunFolder folder) {
      * Returns the absolute path recorded for {@code value} if it still exists and {@code value} now resolves elsewhere.
      * Otherwise returns {@code value}.
      */
-    String original(String value) {
+    public String original(String value) {
         return original(read(), value);
     }
 

@@ -31,8 +31,8 @@ record TableCalls(Caller caller) {
 
     /** Returns the rows of files that declare their types, or null for other files. */
     @Nullable
-    Dataset<Row> typed(String path) {
-        FileRows files = new FileRows(caller.spark(), path);
+    Dataset<Row> typed(String path, String splits) {
+        FileRows files = new FileRows(caller.spark(), path, FileRows.Splits.valueOf(splits));
         return files.isTable() ? files.withImageFolder(files.table()) : null;
     }
 
@@ -45,8 +45,8 @@ record TableCalls(Caller caller) {
                 .parquet(LiteralPaths.glob(readable));
     }
 
-    Dataset<Row> json(String path, String prompts) {
-        return new FileRows(caller.spark(), path).json(prompts);
+    Dataset<Row> json(String path, String prompts, String splits) {
+        return new FileRows(caller.spark(), path, FileRows.Splits.valueOf(splits)).json(prompts);
     }
 
     Dataset<Row> withImageFolder(String path, Dataset<Row> rows) {
