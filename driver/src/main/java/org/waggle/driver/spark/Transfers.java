@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
@@ -39,6 +40,11 @@ public final class Transfers {
         return Actions.run(values, new SerializeAll<>()).stream()
                 .flatMap(bytes -> Transfers.<List<T>>deserialize(bytes).stream())
                 .toList();
+    }
+
+    /** Returns the first value, and reads no more partitions than that takes. */
+    public static <T> Optional<T> first(JavaRDD<T> values) {
+        return values.map(Transfers::serialize).take(1).stream().findFirst().map(Transfers::deserialize);
     }
 
     /** Returns all values, sorted on the driver. Equal ones keep the order of the partitions. */

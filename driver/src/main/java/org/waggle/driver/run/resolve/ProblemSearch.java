@@ -16,6 +16,7 @@ import org.waggle.driver.dataset.reader.RowDecoder;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.source.DataOrigins;
 import org.waggle.driver.dataset.source.Source;
+import org.waggle.driver.spark.Transfers;
 import org.waggle.executor.prompt.task.RowTask;
 
 /** Searches the rows of a phase before they have a snapshot. It skips invalid rows, which the snapshot reports. */
@@ -43,18 +44,14 @@ record ProblemSearch(RunResolutionContext context, RowTask task, PhaseRecipe pha
                 spark, rows, new DataOrigins(spark, context.storage()).all(rows), Source.Selection.WITH_ROLE);
         RowDecoder decoder = source.decoder();
         boolean isSupervised = phase.signals().contains(TrainingSignal.DEMONSTRATIONS);
-        return source
-                .rows()
+        return Transfers.first(source.rows()
                 .javaRDD()
                 .flatMap(row ->
                         decoder
                                 .tryDecode(row)
                                 .flatMap(json -> passing(test, new RowProblem(rows, true, isSupervised), json))
                                 .stream()
-                                .iterator())
-                .take(1)
-                .stream()
-                .findFirst();
+                                .iterator()));
     }
 
     private static Optional<Problem> passing(Test test, RowProblem reader, JsonNode row) {
