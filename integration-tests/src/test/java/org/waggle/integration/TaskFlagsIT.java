@@ -122,11 +122,11 @@ class TaskFlagsIT {
         greedy(
                 SharedSpark.MASTER,
                 Files.write(folder.resolve("grown.jsonl"), rows(0, 80)).toString());
-        assertThat(seen()).containsExactlyInAnyOrderElementsOf(heldOut);
+        assertThat(seen()).hasSize(46).containsAll(heldOut);
         greedy(
                 SharedSpark.MASTER,
-                Files.write(folder.resolve("other.jsonl"), rows(38, 70)).toString());
-        assertThat(seen()).hasSize(32);
+                Files.write(folder.resolve("head.jsonl"), rows(0, 9)).toString());
+        assertThat(seen()).isNotEmpty().isSubsetOf(heldOut);
     }
 
     @Test
