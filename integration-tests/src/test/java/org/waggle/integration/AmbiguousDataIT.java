@@ -330,6 +330,8 @@ class AmbiguousDataIT {
 
         assertThat(data.shown(rows("a.jsonl", row.formatted("partition")), "sft", byDefault))
                 .contains("2 to train on, 2 held out");
+        data.shown(rows("f.jsonl", row.formatted("split").replace("train", "restval")), "sft", byDefault);
+        assertThat(data.refusals()).isEmpty();
         data.shown(rows("b.jsonl", row.formatted("usage")), "sft", byDefault);
         assertThat(data.refusals()).singleElement().asString().contains("column usage", "a column named split");
         for (String flags : List.of("<true|false>", "<true|null>")) {

@@ -48,13 +48,15 @@ class MeaningOfDataIT {
 
     @Test
     void aCapitalLetterBeginsAWordOfAFilesName() throws IOException {
-        for (String name : List.of("a/reviewsTrain_raw", "a/reviewsTest_raw", "b/billing", "b/bloodTest")) {
+        for (String name :
+                List.of("a/reviewsTrain_raw", "a/reviewsTest_raw", "b/billing", "b/bloodTest", "c/HumanEval")) {
             data.file(name + ".jsonl", "{'prompt':'%s','completion':'1'}".formatted(name));
         }
 
         assertThat(data.shown("{path: '%s/a'}".formatted(folder), "sft")).contains("1 to train on, 1 held out");
         assertThatThrownBy(() -> data.shown("{path: '%s/b'}".formatted(folder), "sft"))
                 .hasMessageContaining("bloodTest.jsonl is named like a held-out split");
+        assertThat(data.shown("{path: '%s/c'}".formatted(folder), "sft")).contains("1 to train on");
     }
 
     @Test

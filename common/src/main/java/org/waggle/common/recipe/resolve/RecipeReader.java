@@ -194,7 +194,8 @@ public final class RecipeReader {
         return new SettingOverrides(overrides).of(Setting.MAX_TOKENS).map(SetOption::value);
     }
 
-    private YamlNode overridden(String source, String yamlText, List<String> overrides) {
+    /** Returns the tree of what a recipe and its overrides state, without any default. */
+    public YamlNode overridden(String source, String yamlText, List<String> overrides) {
         YamlNode root = parsed(source, yamlText);
         return UnicodeSpaces.named(yamlText, () -> overridden(source, root, overrides));
     }

@@ -20,7 +20,9 @@ import org.waggle.executor.prompt.task.HeldOut;
  */
 public record SplitName(String name) {
     private static final Pattern SHARD = Pattern.compile("(?:^|/)(\\w+)-[0-9]{5}-of-[0-9]{5}[^/]*$");
-    private static final Pattern SEPARATORS = Pattern.compile("[-._ =0-9]+|(?<=\\p{Ll})(?=\\p{Lu})");
+    /** A name such as HumanEval is that of a dataset. */
+    private static final Pattern SEPARATORS = Pattern.compile("[-._ =0-9]+|(?<=\\p{Ll})(?=\\p{Lu})(?!Eval)");
+
     private static final Pattern PARTITION = Pattern.compile("(?<![^/])([^/=]+)=([^/]*)/");
     private static final Pattern HOLD_OUT = Pattern.compile("(?i)h[eo]ld[-_ ]?out");
 

@@ -1,6 +1,7 @@
 package org.waggle.driver.dataset.snapshot;
 
-import com.google.common.collect.Streams;
+import java.util.Spliterators;
+import java.util.stream.StreamSupport;
 import org.apache.spark.api.java.function.MapPartitionsFunction;
 import org.apache.spark.sql.Encoders;
 import org.apache.spark.sql.Row;
@@ -26,13 +27,14 @@ record EnvironmentRows(Snapshot snapshot) {
         DataOrigin all = snapshot.origins().all(snapshot.settings());
         Source source = snapshot.source(all, false);
         RowValidator validator = snapshot.validator(source, all, false, 1, keys);
-        MapPartitionsFunction<Row, Double> firstTwo = rows -> Streams.stream(rows)
-                .map(validator::test)
-                .filter(row -> row.<Boolean>getAs(ValidatedRows.HELD_OUT))
-                .map(row -> new Fingerprint(row.getAs(ValidatedRows.QUESTION)).share())
-                .distinct()
-                .limit(2)
-                .iterator();
+        MapPartitionsFunction<Row, Double> firstTwo =
+                rows -> StreamSupport.stream(Spliterators.spliteratorUnknownSize(rows, 0), false)
+                        .map(validator::test)
+                        .filter(row -> row.<Boolean>getAs(ValidatedRows.HELD_OUT))
+                        .map(row -> new Fingerprint(row.getAs(ValidatedRows.QUESTION)).share())
+                        .distinct()
+                        .limit(2)
+                        .iterator();
         snapshot.spark().setJobDescription("data");
         return source.rows().mapPartitions(firstTwo, Encoders.DOUBLE()).collectAsList().stream()
                         .distinct()

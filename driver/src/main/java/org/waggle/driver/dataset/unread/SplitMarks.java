@@ -33,7 +33,7 @@ record SplitMarks(HeldOut rule) {
         long training = column.count(Trait.TRAIN);
         boolean areKnown = training + column.count(Trait.HELD_OUT) == column.rows();
         if (rule.readsColumn(ColumnPath.root(column.path()))) {
-            return HeldOut.Marked.namesSplits(column.path()) && !areKnown;
+            return HeldOut.Marked.namesSplits(column.path()) && !areKnown && column.count(Trait.HELD_OUT) == 0;
         }
         // Without training rows, dev and test are more likely environments.
         if (column.isAlways(Trait.SPLIT)) {

@@ -10,6 +10,8 @@ import org.waggle.common.recipe.ModelRecipe;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.yaml.YamlNode;
+import org.waggle.common.recipe.yaml.YamlPath;
 import org.waggle.driver.dataset.format.RowMessages;
 import org.waggle.executor.prompt.task.Preprocessing;
 import org.waggle.executor.prompt.task.RowTask;
@@ -17,14 +19,16 @@ import org.waggle.executor.prompt.task.RowTask;
 /**
  * Gives a model the system message with which all its training conversations open, unless the recipe states one.
  * Training is the same either way, but inference and exports would otherwise prompt the model without it.
+ *
+ * @param given the recipe as its user stated it
  */
-record SharedSystemMessage(RunResolutionContext context) {
+record SharedSystemMessage(RunResolutionContext context, YamlNode given) {
     /** Chooses for a new run. */
     Recipe addedTo(Recipe recipe) {
         Map<String, ModelRecipe> models = new TreeMap<>(recipe.models());
         models.replaceAll((name, model) -> model instanceof ModelRecipe.Pretrained pretrained
                         && model.prompts() instanceof PromptRecipe.Chat chat
-                        && isUnstated(pretrained, chat)
+                        && isUnstated(name, pretrained, chat)
                 ? shared(recipe, name)
                         .filter(system -> !system.equals(chat.system()))
                         .map(system -> with(name, pretrained, chat, system))
@@ -33,7 +37,10 @@ record SharedSystemMessage(RunResolutionContext context) {
         return Records.with(recipe, "models", models);
     }
 
-    private boolean isUnstated(ModelRecipe.Pretrained model, PromptRecipe.Chat chat) {
+    private boolean isUnstated(String name, ModelRecipe.Pretrained model, PromptRecipe.Chat chat) {
+        if (YamlPath.at(given, "models.%s.prompts.system".formatted(name)).isPresent()) {
+            return false;
+        }
         return chat.system().isEmpty()
                 || (context.checkpoint(model.path()).format().prompts() instanceof PromptRecipe.Chat inherited
                         && inherited.system().equals(chat.system()));

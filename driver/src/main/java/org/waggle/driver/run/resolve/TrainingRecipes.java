@@ -85,9 +85,11 @@ public record TrainingRecipes(RunResolutionContext context, Consumer<Warning> lo
             String source, String yaml, List<String> overrides, RecipeCheck check, Optional<BegunRun> begun) {
         components.replaced().forEach(replaced -> context.warn(WarningKind.REPLACED_COMPONENT.of(replaced)));
         context.continuing(begun);
-        Recipe read = new RecipeReader(components, context).continuing(begun).read(source, yaml, overrides, check);
+        RecipeReader reader = new RecipeReader(components, context).continuing(begun);
+        Recipe read = reader.read(source, yaml, overrides, check);
         Recipe recipe = begun.map(run -> ThinkingChoice.keptIn(read, run))
-                .orElseGet(() -> new SharedSystemMessage(context).addedTo(new ThinkingChoice(context).madeIn(read)));
+                .orElseGet(() -> new SharedSystemMessage(context, reader.overridden(source, yaml, overrides))
+                        .addedTo(new ThinkingChoice(context).madeIn(read)));
         ReplayQueries.requireRecorded(recipe, context);
         // Only to refuse invalid trials now. A context of their own keeps their choices out of those shown for the run.
         TrialRecipes.of(recipe, components, context.forModels(List.of()));

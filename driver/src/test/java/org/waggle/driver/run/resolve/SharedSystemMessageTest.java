@@ -77,6 +77,7 @@ class SharedSystemMessageTest {
     void aStatedMessageAndTrlsPreprocessingAreLeftAlone() throws IOException {
         assertThat(system(yaml("sft", CHAT), "models.policy.prompts={type: chat, system: Mine.}"))
                 .isEqualTo("Mine.");
+        assertThat(system(yaml("sft", CHAT), "models.policy.prompts.system=''")).isEmpty();
         assertThat(system(yaml("sft", CHAT), "task.preprocessing=trl")).isEmpty();
     }
 

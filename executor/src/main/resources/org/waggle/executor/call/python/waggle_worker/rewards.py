@@ -23,6 +23,9 @@ from waggle_worker.roles import with_types
 from waggle_worker.texts import AS_MESSAGES, READS, Text
 from waggle_worker.threads import MAIN
 
+# The functions that have parsed a list or a dict as JSON text, and get that text from then on.
+PARSING: list[Callable[..., Any]] = []
+
 CALLING_CONVENTION = (
     "a reward function takes lists by keyword, as in def reward(prompts, completions, **kwargs), and returns a list of scores"
 )
@@ -127,13 +130,13 @@ def plain_result(function: Callable[..., Any], request: dict[str, Any]) -> Any:
         seed_generators(request["seed"])
         return MAIN.wait(function(**with_types(text_keywords(function, request), request, report)))
 
-    parsed: list[bool] = []
-    try:
-        result = call(lambda: parsed.append(True))
-    except Exception:
-        if not parsed:
-            raise
-    return call(None) if parsed else result
+    if function not in PARSING:
+        try:
+            result = call(lambda: PARSING.append(function))
+        except Exception:
+            if function not in PARSING:
+                raise
+    return call(None) if function in PARSING else result
 
 
 def scores_of(result: Any) -> Any:
