@@ -7,10 +7,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.waggle.common.data.Chat;
 import org.waggle.common.data.Problem;
+import org.waggle.common.episode.Chats;
 import org.waggle.common.storage.CellJson;
 import org.waggle.common.storage.Json;
 import org.waggle.driver.dataset.schema.BadRow;
@@ -189,6 +191,28 @@ public final class RowMessages {
         return messages.size() == 1 && is(messages.get(0), USER) && content.isTextual()
                 ? new Problem(problem.id(), content.asText(), Chat.NONE, problem.answer(), problem.extra())
                 : problem;
+    }
+
+    /** Returns what a conversation has beside its turns: a leading system message, tools and template variables. */
+    public static String frame(Problem problem) {
+        ObjectNode chat = Chats.tree(Chats.of(problem));
+        JsonNode first = chat.path(RowTask.MESSAGES).path(0);
+        return (is(first, SYSTEM) ? first.path(CONTENT).toString() : "") + chat.without(RowTask.MESSAGES);
+    }
+
+    /** Returns a problem without its {@link #frame}, and {@link #asTextIfLone as text} if one message remains. */
+    public static Problem unframed(Problem problem) {
+        if (problem.chat().isEmpty()) {
+            return problem;
+        }
+        ObjectNode chat = JsonNodeFactory.instance.objectNode();
+        ArrayNode turns = chat.putArray(RowTask.MESSAGES);
+        // File formats order a message's keys differently.
+        Json.elements(messages(problem.chat()))
+                .dropWhile(message -> is(message, SYSTEM))
+                .forEach(message -> turns.addObject().setAll(new TreeMap<>(fields(message))));
+        return asTextIfLone(new Problem(
+                problem.id(), problem.prompt(), new Chat(chat.toString()), problem.answer(), problem.extra()));
     }
 
     private static JsonNode messages(Chat chat) {

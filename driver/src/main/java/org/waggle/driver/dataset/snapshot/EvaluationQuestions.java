@@ -1,30 +1,22 @@
 package org.waggle.driver.dataset.snapshot;
 
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.spark.api.java.function.MapFunction;
-import org.apache.spark.broadcast.Broadcast;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Encoders;
 import org.apache.spark.sql.Row;
-import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
 import org.waggle.common.spi.Task;
 import org.waggle.common.warning.Warning;
-import org.waggle.driver.dataset.format.Fingerprint;
-import org.waggle.driver.dataset.format.RowMessages;
 import org.waggle.driver.dataset.source.FileSchemaInference;
 import org.waggle.driver.dataset.source.ReadingModel;
 import org.waggle.driver.dataset.validation.RequiredColumns;
-import org.waggle.driver.dataset.validation.RowStatus;
 import org.waggle.driver.dataset.validation.ValidatedRows;
-import org.waggle.driver.spark.Transfers;
 import org.waggle.executor.prompt.task.DataFormat;
 import org.waggle.executor.prompt.task.DerivedTask;
-import org.waggle.executor.prompt.task.Preprocessing;
 import org.waggle.executor.prompt.task.RowTask;
 
 /**
@@ -45,45 +37,6 @@ record EvaluationQuestions(Snapshot snapshot) {
                 ? snapshot.session().createDataset(List.of(), Encoders.row(ValidatedRows.SCHEMA))
                 : heldOut(measured);
         return benchmarks.isBlank() ? rows : rows.union(files(benchmarks));
-    }
-
-    /**
-     * Returns the rows of a phase's own dataset, of which those that ask a question that the run holds out are dropped.
-     */
-    Dataset<Row> removedFrom(Dataset<Row> rows) {
-        if (!(snapshot.required().measured() instanceof SnapshotTask measured)
-                || snapshot.required().consumers().onlyMeasure()
-                || measured.size(Split.HELD_OUT) == 0
-                || !(snapshot.settings().preprocessing() instanceof Preprocessing.Standard)) {
-            return rows;
-        }
-        MapFunction<Row, Long> hash = EvaluationQuestions::hash;
-        Broadcast<long[]> heldOut = Transfers.broadcast(
-                snapshot.spark(),
-                heldOut(measured).map(hash, Encoders.LONG()).collectAsList().stream()
-                        .mapToLong(Long::longValue)
-                        .sorted()
-                        .toArray());
-        MapFunction<Row, Row> unlessHeldOut = row -> {
-            RowStatus status = ValidatedRows.status(row);
-            boolean isTrained = status.isKept() && status != RowStatus.HELD_OUT;
-            return isTrained && isItsQuestion(row) && Arrays.binarySearch(heldOut.value(), hash(row)) >= 0
-                    ? ValidatedRows.counted(RowStatus.IN_HELD_OUT)
-                    : row;
-        };
-        return rows.map(unlessHeldOut, Encoders.row(ValidatedRows.SCHEMA));
-    }
-
-    /** The rows of an environment, and images to generate, are told apart by more than their prompt. */
-    private static boolean isItsQuestion(Row row) {
-        return new Fingerprint(row.getAs(ValidatedRows.QUESTION)).share()
-                == ValidatedRows.question(ValidatedRows.problem(row)).share();
-    }
-
-    /** One dataset may hold a question as text, and the other as a user's message. */
-    private static long hash(Row row) {
-        Problem problem = RowMessages.asTextIfLone(ValidatedRows.problem(row));
-        return Long.parseUnsignedLong(ValidatedRows.question(problem).name(), 16);
     }
 
     private Dataset<Row> heldOut(Task task) {

@@ -48,6 +48,7 @@ import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.prompt.task.Dataset;
 import org.waggle.executor.prompt.task.Decontamination;
+import org.waggle.executor.prompt.task.HeldOut;
 import org.waggle.executor.prompt.task.Packing;
 import org.waggle.executor.prompt.task.Preprocessing;
 import org.waggle.executor.prompt.task.RowTask;
@@ -105,7 +106,8 @@ public record Snapshot(
 
     /** Returns this writer, with the conversations in one split that are equal up to a number of replies. */
     Snapshot byOpenings(int replies) {
-        RowSplit whole = new RowSplit(split.cutoff(), split.marks(), spark.sc().longAccumulator(), replies, null);
+        RowSplit whole = new RowSplit(
+                split.cutoff(), split.marks(), spark.sc().longAccumulator(), replies, null, split.byQuestion());
         return new Snapshot(spark, settings, model, required, observed, sample, whole);
     }
 
@@ -113,7 +115,12 @@ public record Snapshot(
     public SnapshotManifest write(Path folder) {
         DataOrigin all = origins().all(settings);
         requireTrainable();
-        SnapshotManifest manifest = new HeldOutCutoff(this, all).writeAll(folder);
+        boolean isHashed = split.cutoff() > 0 || settings.heldOut() instanceof HeldOut.Count;
+        // A series keeps to whole prompts: its later runs must put each on the side where its first did.
+        RowSplit rule = isHashed && !new FramedRows(this, all).differByFrame() ? split.ofQuestions() : split;
+        SnapshotManifest manifest = new HeldOutCutoff(
+                        new Snapshot(spark, settings, model, required, observed, sample, rule), all)
+                .writeAll(folder);
         manifest.write(storage(), folder);
         return checked(manifest, all);
     }
@@ -218,7 +225,7 @@ public record Snapshot(
         for (DataOrigin set : heldOut) {
             rows = rows.union(validatedRows(set, true, buckets));
         }
-        rows = new TestQuestions(this).removedFrom(new EvaluationQuestions(this).removedFrom(rows));
+        rows = new ReservedQuestions(this, trained).removedFrom(rows);
         rows = before.isEmpty() ? rows : rows.union(PreviousHeldOut.rows(session(), before, buckets));
         return settings.decontaminate() instanceof Decontamination.NGrams grams
                 ? decontaminated(rows, grams, buckets, folder)

@@ -24,24 +24,27 @@ import org.waggle.executor.text.tokenizer.ReservedExtra;
  *     each row by its whole prompt
  * @param replies the number of replies in such an opening
  * @param chosen the questions to hold out whatever the cutoff; null for none
+ * @param byQuestion whether a prompt is hashed as its {@link Questions question}, so that other datasets split alike
  */
 public record RowSplit(
         double cutoff,
         Marks marks,
         @Nullable LongAccumulator grouped,
         int replies,
-        @Nullable QuestionSet chosen) implements Serializable {
+        @Nullable QuestionSet chosen,
+        boolean byQuestion)
+        implements Serializable {
     private static final Pattern YES = Pattern.compile("(?i)\\s*(t(rue)?|y(es)?|1(\\.0+)?)\\s*");
     private static final Pattern NO = Pattern.compile("(?i)\\s*(f(alse)?|no?|0(\\.0+)?)\\s*");
 
     /** Creates a rule that splits each row by its whole prompt. */
     public RowSplit(double cutoff, Marks marks) {
-        this(cutoff, marks, null, 0, null);
+        this(cutoff, marks, null, 0, null, false);
     }
 
     /** Returns the rule that holds out exactly these questions. */
     public static RowSplit of(QuestionSet chosen) {
-        return new RowSplit(0, Marks.IGNORED, null, 0, chosen);
+        return new RowSplit(0, Marks.IGNORED, null, 0, chosen, false);
     }
 
     /** Which marks occur is known only after a pass over the data, so the first pass counts them. */
@@ -58,7 +61,12 @@ public record RowSplit(
 
     /** Returns the same rule with another cutoff. */
     public RowSplit at(double other) {
-        return new RowSplit(other, marks, grouped, replies, chosen);
+        return new RowSplit(other, marks, grouped, replies, chosen, byQuestion);
+    }
+
+    /** Returns the same rule for the {@link Questions} of the prompts. */
+    public RowSplit ofQuestions() {
+        return new RowSplit(cutoff, marks, grouped, replies, chosen, true);
     }
 
     /**
@@ -69,19 +77,26 @@ public record RowSplit(
      */
     public double share(RowTask settings, Problem problem, Fingerprint question) {
         if (grouped == null) {
-            return question.share();
+            return shareOf(problem, problem, question);
         }
         String images = problem.extra().getOrDefault(ReservedExtra.IMAGES, "");
         if (replies == 0 && !images.isEmpty()) {
             grouped.add(1);
             return Fingerprint.of(images).share();
         }
-        Optional<Problem> opening = RowMessages.opening(problem, settings, replies)
-                .filter(any -> ValidatedRows.question(problem).name().equals(question.name()));
+        Optional<Problem> opening =
+                RowMessages.opening(problem, settings, replies).filter(any -> Questions.identify(problem, question));
         if (opening.isPresent()) {
             grouped.add(1);
         }
-        return opening.map(ValidatedRows::question).orElse(question).share();
+        return shareOf(opening.orElse(problem), problem, question);
+    }
+
+    private double shareOf(Problem part, Problem whole, Fingerprint question) {
+        if (!Questions.identify(whole, question)) {
+            return question.share();
+        }
+        return (byQuestion ? Questions.of(part) : ValidatedRows.question(part)).share();
     }
 
     /** Returns whether a row without a mark is held out. */
@@ -104,7 +119,7 @@ public record RowSplit(
         }
         return Optional.of(
                 found.size() == 1
-                        ? new RowSplit(cutoff, Marks.IGNORED, grouped, replies, chosen)
+                        ? new RowSplit(cutoff, Marks.IGNORED, grouped, replies, chosen, byQuestion)
                         : new RowSplit(0, hasValidation ? Marks.VALIDATION : Marks.TEST));
     }
 

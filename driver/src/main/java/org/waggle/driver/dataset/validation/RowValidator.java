@@ -151,6 +151,28 @@ public record RowValidator(
         }
     }
 
+    /** Returns a row's problem without validating it; empty if that cannot be read. */
+    public Optional<Problem> asked(Row row) {
+        return asked(row, any -> true);
+    }
+
+    /** As {@link #asked(Row)}, but empty for a row that is not marked as a validation or test row. */
+    public Optional<Problem> askedIfMarked(Row row) {
+        return asked(row, decoded -> split.marked(decoded, settings).isPresent());
+    }
+
+    private Optional<Problem> asked(Row row, Predicate<JsonNode> isWanted) {
+        Optional<JsonNode> decoded =
+                decoder.isBlank(row) ? Optional.empty() : decoder.tryDecode(row).filter(isWanted);
+        try {
+            return decoded.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(read(decoded.get(), JsonNodeFactory.instance.objectNode()));
+        } catch (BadRow e) {
+            return Optional.empty();
+        }
+    }
+
     /** A test row need not be valid. */
     private Row test(JsonNode row) {
         try {

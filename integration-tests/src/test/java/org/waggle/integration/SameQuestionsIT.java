@@ -1,0 +1,131 @@
+package org.waggle.integration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.waggle.common.data.Problem;
+import org.waggle.common.data.Seed;
+import org.waggle.common.data.Split;
+import org.waggle.common.spi.Task;
+
+/** A question is on the same side of the split in every dataset that asks it. */
+@ExtendWith(SharedSpark.class)
+@Tag("slow")
+class SameQuestionsIT {
+    private static final String TEXT = "{'prompt':'%d+1=','answer':'1'}";
+    private static final String SYSTEM = "{'role':'system','content':'%s'},";
+    private static final String TURN = "{'role':'user','content':'%s'},{'role':'assistant','content':'1'}";
+
+    @TempDir
+    Path folder;
+
+    private DataPreview data;
+
+    @BeforeEach
+    void createModel() throws IOException {
+        data = new DataPreview(folder);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", ", held-out: 7"})
+    void textsAndConversationsHoldOutTheSameQuestions(String heldOut) throws IOException {
+        List<String> ofText = heldOut(file("qa.jsonl", 0, 100, TEXT::formatted), heldOut, DataPreview.GRPO);
+        Path lone = file("lone.jsonl", 0, 100, n -> "{'messages':[%s]}".formatted(TURN.formatted(n + "+1=")));
+        Path chats = file("chats.jsonl", 0, 100, n -> chat("Be brief " + n % 3, n + "+1="));
+
+        assertThat(ofText).isNotEmpty();
+        assertThat(heldOut(lone, heldOut, "sft")).containsExactlyInAnyOrderElementsOf(ofText);
+        assertThat(heldOut(chats, heldOut, "sft")).containsExactlyInAnyOrderElementsOf(ofText);
+    }
+
+    @Test
+    void problemsInSystemMessagesAreSplitOneByOne() throws IOException {
+        Path chats = file("chats.jsonl", 0, 200, n -> chat(n + "+1=", "Solve " + n % 8));
+
+        assertThat(heldOut(chats, "", "sft").stream().distinct()).hasSizeGreaterThan(2);
+    }
+
+    @Test
+    void aPhaseLosesTheConversationsThatAskOrOpenWithAHeldOutQuestion() throws IOException {
+        Path run = file("qa.jsonl", 0, 20, TEXT::formatted);
+        Path own = file(
+                "chats.jsonl",
+                0,
+                40,
+                n -> n < 20
+                        ? chat("Be brief", n + "+1=")
+                        : "{'messages':[%s,%s]}".formatted(TURN.formatted(n % 20 + "+1="), TURN.formatted("Why?")));
+
+        assertThat(checked("{path: '%s', held-out: 6}".formatted(run), own))
+                .contains("28 to train on, 0 held out, 12 dropped as held out elsewhere");
+    }
+
+    @Test
+    void aPhaseKeepsOtherProblemsInSystemMessages() throws IOException {
+        Path chats = file("chats.jsonl", 0, 20, n -> chat(n + "+1=", "Solve"));
+
+        assertThat(checked("{path: '%s', held-out: 6}".formatted(chats), chats))
+                .contains("14 to train on, 0 held out, 6 dropped as held out elsewhere");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"splits", "marks.jsonl"})
+    void aPhaseLosesTheRunsTestQuestions(String run) throws IOException {
+        file("splits/train.jsonl", 0, 15, TEXT::formatted);
+        file("splits/validation.jsonl", 15, 17, TEXT::formatted);
+        file("splits/test.jsonl", 17, 20, TEXT::formatted);
+        file(
+                "marks.jsonl",
+                0,
+                20,
+                n -> "{'prompt':'%d+1=','answer':'1','split':'%s'}"
+                        .formatted(n, n < 15 ? "train" : n < 17 ? "validation" : "test"));
+        Path own = file("chats.jsonl", 0, 20, n -> chat("Be brief", n + "+1="));
+
+        assertThat(checked("'%s'".formatted(folder.resolve(run)), own))
+                .contains("15 to train on, 0 held out, 5 dropped as held out elsewhere");
+    }
+
+    private static String chat(String system, String user) {
+        return "{'messages':[%s%s]}".formatted(SYSTEM.formatted(system), TURN.formatted(user));
+    }
+
+    private Path file(String name, int from, int to, IntFunction<String> row) throws IOException {
+        data.file(name, IntStream.range(from, to).mapToObj(row).toArray(String[]::new));
+        return folder.resolve(name);
+    }
+
+    private List<String> heldOut(Path file, String keys, String phase) throws IOException {
+        data.shown("{path: '%s'%s}".formatted(file, keys), phase);
+        Task task = data.task();
+        return LongStream.range(0, task.size(Split.HELD_OUT))
+                .mapToObj(index -> task.problem(new Seed(0), Split.HELD_OUT, index))
+                .map(Problem::prompt)
+                .toList();
+    }
+
+    private String checked(String task, Path own) throws IOException {
+        Path recipe = Files.writeString(
+                folder.resolve("recipe.yaml"), """
+                models: {policy: '%s'}
+                task: %s
+                rewards: finished
+                phases: [{type: sft, task: {path: '%s', held-out: 0}}, %s]
+                """.formatted(data.model(), task, own, DataPreview.GRPO));
+        Waggle.Outcome outcome = Waggle.spark(SharedSpark.MASTER, "check", recipe.toString());
+        return outcome.out() + outcome.err();
+    }
+}
