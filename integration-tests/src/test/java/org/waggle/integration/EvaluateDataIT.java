@@ -112,6 +112,8 @@ class EvaluateDataIT {
 
         assertThat(compared.apply(data).out()).contains("on 1 row").doesNotContain("Not scored");
         assertThat(compared.apply(mixed).out()).contains("on 1 row", "Not scored: 1 row (in the training data of sft)");
+        Path texts = Files.writeString(folder.resolve("texts.csv"), "prompt,answer\nTwo?,Yes.\nFour?,Yes.\n");
+        assertThat(compared.apply(texts).out()).contains("Not scored: 1 row (in the training data of sft)");
         assertThat(compared.apply(train).err()).contains("no row is left without those in the training data of sft");
     }
 

@@ -6,8 +6,9 @@ import static org.apache.spark.sql.functions.min;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
-import org.apache.spark.api.java.function.MapFunction;
+import org.apache.spark.api.java.function.FlatMapFunction;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Encoders;
 import org.apache.spark.sql.Row;
@@ -18,6 +19,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.Split;
 import org.waggle.driver.dataset.format.Fingerprint;
 import org.waggle.driver.dataset.format.RowMessages;
+import org.waggle.driver.dataset.validation.Questions;
 import org.waggle.driver.dataset.validation.ValidatedRows;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.files.DriverFiles;
@@ -46,12 +48,16 @@ public final class TrainedQuestions {
         if (files.isEmpty()) {
             return Optional.empty();
         }
-        MapFunction<Row, Row> keyed = row -> {
+        // A table of texts asks what a conversation asked after its system message.
+        FlatMapFunction<Row, Row> keyed = row -> {
             Problem problem = ValidatedRows.problem(row);
-            return RowFactory.create(key(problem), variant(problem));
+            return Stream.of(key(problem), Questions.of(problem).name())
+                    .distinct()
+                    .map(key -> RowFactory.create(key, variant(problem)))
+                    .iterator();
         };
         return Optional.of(PreviousHeldOut.rows(spark, files, 1)
-                .map(keyed, Encoders.row(new StructType().add(KEY, "string").add(VARIANT, "string")))
+                .flatMap(keyed, Encoders.row(new StructType().add(KEY, "string").add(VARIANT, "string")))
                 .groupBy(KEY)
                 .agg(min(VARIANT)
                         .equalTo(max(VARIANT))
