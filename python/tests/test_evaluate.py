@@ -97,6 +97,9 @@ def test_rows_that_a_run_or_its_predecessor_trained_on_count_for_no_model(spark,
         waggle.evaluate(later, more)
 
     later.save(str(tmp_path / "copy"))
+    with pytest.raises(waggle.Error, match="no row is left without those in the training data of model"):
+        waggle.evaluate(tmp_path / "copy", more)
+    (tmp_path / "later").rename(tmp_path / "moved")
     assert waggle.evaluate(tmp_path / "copy", more, max_tokens=1).unscored == []
 
 

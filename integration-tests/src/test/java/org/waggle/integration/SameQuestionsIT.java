@@ -7,8 +7,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -97,6 +99,37 @@ class SameQuestionsIT {
 
         assertThat(checked("'%s'".formatted(folder.resolve(run)), own))
                 .contains("15 to train on, 0 held out, 5 dropped as held out elsewhere");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"splits", "marks.jsonl"})
+    void aTestQuestionIsNotTrainedOnInAnotherFormButAGreetingIs(String name) throws IOException {
+        List<String> rows = List.of(
+                chat("Be brief", "1+1="),
+                turns("2+1="),
+                turns("hi"),
+                turns("Hello", "3+1="),
+                chat("Be kind", "1+1="),
+                turns("2+1=", "Why?"),
+                turns("hi", "4+1="),
+                turns("hi", "5+1="),
+                turns("hi", "6+1="),
+                turns("Hello", "7+1="));
+        file("splits/test.jsonl", 0, 4, rows::get);
+        file("splits/train.jsonl", 4, 10, rows::get);
+        file(
+                "marks.jsonl",
+                0,
+                10,
+                n -> "{'split':'%s',%s"
+                        .formatted(n < 4 ? "test" : "train", rows.get(n).substring(1)));
+
+        assertThat(data.shown("'%s'".formatted(folder.resolve(name)), "sft"))
+                .contains("4 to train on, 4 held out, 2 dropped as held out elsewhere");
+    }
+
+    private static String turns(String... questions) {
+        return Stream.of(questions).map(TURN::formatted).collect(Collectors.joining(",", "{'messages':[", "]}"));
     }
 
     private static String chat(String system, String user) {

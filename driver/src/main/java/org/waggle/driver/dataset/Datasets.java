@@ -29,6 +29,7 @@ import org.waggle.driver.dataset.snapshot.SampleSnapshot;
 import org.waggle.driver.dataset.snapshot.Snapshot;
 import org.waggle.driver.dataset.snapshot.SnapshotManifest;
 import org.waggle.driver.dataset.snapshot.SnapshotTask;
+import org.waggle.driver.dataset.snapshot.UnseenRows;
 import org.waggle.driver.dataset.validation.DataRules;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.dataset.validation.RowStatus;
@@ -169,7 +170,15 @@ public final class Datasets {
 
     private static SnapshotManifest written(Snapshot snapshot, Path folder, Log log) {
         HadoopSettings.storage(snapshot.spark()).delete(folder);
-        return preparing(snapshot, log, () -> snapshot.write(folder));
+        UnseenRows rows = new UnseenRows(snapshot.required().consumers().starts());
+        return preparing(snapshot, log, () -> rows.writeToTrain(snapshot, folder));
+    }
+
+    /** Snapshots a recipe's dataset as {@link UnseenRows#writeToEvaluate} does. {@link #opened} then reuses that. */
+    public static void unseen(
+            JavaSparkContext spark, Recipe recipe, ModelSpec model, Path folder, UnseenRows rows, Log log) {
+        snapshot(spark, recipe.task(), model, RequiredColumns.of(recipe))
+                .ifPresent(snapshot -> preparing(snapshot, log, () -> rows.writeToEvaluate(snapshot, folder)));
     }
 
     private static <T> T preparing(Snapshot snapshot, Log log, Supplier<T> work) {

@@ -9,13 +9,13 @@ import static org.apache.spark.sql.functions.udf;
 import static org.apache.spark.sql.functions.when;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.io.Serializable;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
@@ -24,17 +24,18 @@ import org.apache.spark.sql.RowFactory;
 import org.apache.spark.sql.api.java.UDF1;
 import org.apache.spark.sql.types.DataTypes;
 import org.jspecify.annotations.Nullable;
+import org.waggle.common.data.Problem;
 import org.waggle.common.failure.RunException;
 import org.waggle.driver.dataset.format.InferenceRows;
 import org.waggle.driver.dataset.image.RowImages;
 import org.waggle.driver.dataset.reader.RowDecoder;
 import org.waggle.driver.dataset.schema.BadRow;
-import org.waggle.driver.dataset.snapshot.TrainedQuestions;
+import org.waggle.driver.dataset.snapshot.UnseenRows;
 import org.waggle.driver.dataset.source.Source;
+import org.waggle.driver.dataset.validation.QuestionSet;
+import org.waggle.driver.dataset.validation.Questions;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.dataset.validation.RowSplit;
-import org.waggle.driver.run.evaluation.RunLineage;
-import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.executor.prompt.task.HeldOut;
 
 /**
@@ -47,7 +48,6 @@ record TestRows(Dataset<Row> table, @Nullable Dataset<Row> noted) {
     private static final String POSITION = "waggle_position";
     private static final String REASON = "waggle_left_out";
     private static final String VALUES = "waggle_values";
-    private static final String QUESTION = "waggle_question";
 
     /** Returns all rows of a table. */
     static TestRows of(Dataset<Row> table) {
@@ -55,40 +55,42 @@ record TestRows(Dataset<Row> table, @Nullable Dataset<Row> noted) {
     }
 
     /**
-     * Leaves out the rows whose prompt is in the training data of a model's runs.
+     * Leaves out the rows that ask what a model's runs have trained on.
      *
      * @param inputs how the model reads a row
      */
     TestRows unseenBy(String name, String source, Supplier<TableInputs> inputs) {
-        List<Path> snapshots = new RunLineage(HadoopSettings.storage(table.sparkSession())).snapshots(source);
-        return TrainedQuestions.of(table.sparkSession(), snapshots)
-                .map(trained -> withQuestions(inputs.get())
-                        .join(trained, col(QUESTION).equalTo(col(TrainedQuestions.KEY)), "left"))
-                .map(rows -> without(rows, col(TrainedQuestions.KEY).isNotNull(), "in the training data of " + name))
-                .map(rows -> new TestRows(table, rows.drop(QUESTION, TrainedQuestions.KEY)))
+        return new UnseenRows(List.of(source))
+                .trained(table.sparkSession())
+                .map(trained -> new TestRows(table, unseen(trained, inputs.get(), "in the training data of " + name)))
                 .orElse(this);
     }
 
-    private Dataset<Row> withQuestions(TableInputs inputs) {
+    private Dataset<Row> unseen(Dataset<Row> trained, TableInputs inputs, String reason) {
         TableInputs.Encoded encoded = inputs.encoded(notedOrAll(), Source.Selection.WITH_ROLE);
         String[] names = encoded.rows().columns().clone();
         names[names.length - 1] = VALUES;
-        Question question = new Question(encoded.decoder(), inputs.rows(RequiredColumns.NONE));
-        return encoded.rows()
-                .toDF(names)
-                .withColumn(QUESTION, udf(question, DataTypes.StringType).apply(col(VALUES)))
+        Dataset<Row> rows = encoded.rows().toDF(names);
+        Asked asked = new Asked(encoded.decoder(), inputs.rows(RequiredColumns.NONE));
+        QuestionSet seen = Questions.shared(
+                Questions.askedBy(
+                        rows.select(VALUES),
+                        row -> asked.by(row.getStruct(0)).stream().iterator()),
+                trained);
+        UDF1<Row, Boolean> isSeen =
+                values -> asked.by(values).filter(seen::contains).isPresent();
+        return without(rows, udf(isSeen, DataTypes.BooleanType).apply(col(VALUES)), reason)
                 .drop(VALUES);
     }
 
-    /** Gives a row that cannot be read no key. Scoring says what is wrong with it. */
-    private record Question(RowDecoder decoder, InferenceRows prompts) implements UDF1<Row, String> {
-        @Override
-        public String call(Row values) {
+    /** Gives a row that cannot be read no problem. Scoring says what is wrong with it. */
+    private record Asked(RowDecoder decoder, InferenceRows prompts) implements Serializable {
+        Optional<Problem> by(Row values) {
             try {
                 JsonNode row = decoder.decode(values);
-                return TrainedQuestions.key(new RowImages(row).addedTo(prompts.problem(row)));
+                return Optional.of(new RowImages(row).addedTo(prompts.problem(row)));
             } catch (BadRow | RunException e) {
-                return "";
+                return Optional.empty();
             }
         }
     }

@@ -30,11 +30,11 @@ import org.waggle.driver.cli.option.RecipeText;
 import org.waggle.driver.cli.option.SlotsOption;
 import org.waggle.driver.cli.option.SparkOptions;
 import org.waggle.driver.cli.option.TaskFiles;
+import org.waggle.driver.dataset.snapshot.UnseenRows;
 import org.waggle.driver.observe.progress.StrictWarnings;
 import org.waggle.driver.run.evaluation.Evaluation;
 import org.waggle.driver.run.evaluation.Measurements;
 import org.waggle.driver.run.evaluation.ModelLoss;
-import org.waggle.driver.run.evaluation.UnseenRows;
 import org.waggle.driver.run.resolve.LazySpark;
 import org.waggle.driver.run.resolve.RunResolutionContext;
 import org.waggle.driver.run.resolve.ThinkingChoice;
@@ -312,19 +312,12 @@ public final class EvaluateCommand implements Runnable {
                 new FlagRecipe(task, path, opened, task.environment().read(spark, source), context).inputs(overrides());
         Model model = choice.readFor(inputs.recipe(), spark.storage(), source);
         Optional<UnseenRows> rows =
-                context.hasDecided(".held-out") ? Optional.of(unseenRows(source, folders)) : Optional.empty();
+                context.hasDecided(".held-out") ? Optional.of(new UnseenRows(List.of(path))) : Optional.empty();
         Evaluation.Subject subject = new Evaluation.Subject(model, 0, Optional.empty(), rows);
         SortedMap<String, Measurement> measured = new TreeMap<>();
         Evaluation.run(lazy.context(), inputs, subject, dataLog(inputs.recipe()), StopSignal.never())
                 .forEach((name, value) -> measured.put(name.substring(FlagRecipe.EVALUATOR.length() + 1), value));
         print(measured);
-    }
-
-    private UnseenRows unseenRows(String source, RunFolders folders) {
-        return folders.modelFolder(source, choice.choice())
-                .run()
-                .map(own -> UnseenRows.of(folders.storage(), own))
-                .orElse(new UnseenRows(List.of()));
     }
 
     /** Returns the run's dataset snapshot, if the recipe's task is the same as the run's. */

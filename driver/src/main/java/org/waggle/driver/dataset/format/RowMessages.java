@@ -158,6 +158,17 @@ public final class RowMessages {
 
     /** Returns the problem of a row that ends after some replies and a question; empty if the prompt is no longer. */
     public static Optional<Problem> opening(Problem problem, RowTask settings, int replies) {
+        // Without a history, a text prompt is no conversation.
+        return opening(problem, replies)
+                .map(first -> settings.columns().containsKey(RowTask.PROMPT)
+                                && messages(first.chat()).size() == 1
+                                && Chats.tree(first.chat()).size() == 1
+                        ? new Problem(first.id(), first.prompt(), Chat.NONE, first.answer(), first.extra())
+                        : first);
+    }
+
+    /** As {@link #opening(Problem, RowTask, int)}, but always as a conversation. */
+    public static Optional<Problem> opening(Problem problem, int replies) {
         JsonNode chat =
                 CellJson.parsed(JsonNodeFactory.instance.textNode(problem.chat().json()));
         ArrayNode opening = JsonNodeFactory.instance.arrayNode();
@@ -165,14 +176,8 @@ public final class RowMessages {
         int passed = 0;
         for (JsonNode message : chat.path(RowTask.MESSAGES)) {
             if (isAsked && is(message, ASSISTANT) && ++passed > replies) {
-                // Without a history, a text prompt is no conversation.
-                boolean isText =
-                        settings.columns().containsKey(RowTask.PROMPT) && opening.size() == 1 && chat.size() == 1;
-                Chat first = isText
-                        ? Chat.NONE
-                        : new Chat(((ObjectNode) chat)
-                                .set(RowTask.MESSAGES, opening)
-                                .toString());
+                Chat first = new Chat(
+                        ((ObjectNode) chat).set(RowTask.MESSAGES, opening).toString());
                 return Optional.of(new Problem(
                         problem.id(), opening.get(0).path(CONTENT).asText(), first, problem.answer(), problem.extra()));
             }
@@ -185,7 +190,7 @@ public final class RowMessages {
     /**
      * Returns a problem whose conversation is only a user's text as the problem with that text, and any other as it is.
      */
-    public static Problem asTextIfLone(Problem problem) {
+    private static Problem asTextIfLone(Problem problem) {
         JsonNode messages = messages(problem.chat());
         JsonNode content = messages.path(0).path(CONTENT);
         return messages.size() == 1 && is(messages.get(0), USER) && content.isTextual()
@@ -200,7 +205,7 @@ public final class RowMessages {
         return (is(first, SYSTEM) ? first.path(CONTENT).toString() : "") + chat.without(RowTask.MESSAGES);
     }
 
-    /** Returns a problem without its {@link #frame}, and {@link #asTextIfLone as text} if one message remains. */
+    /** Returns a problem without its {@link #frame}, and as text if one message remains. */
     public static Problem unframed(Problem problem) {
         if (problem.chat().isEmpty()) {
             return problem;

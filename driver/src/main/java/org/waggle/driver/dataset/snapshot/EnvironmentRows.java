@@ -11,7 +11,6 @@ import org.waggle.driver.dataset.source.DataOrigin;
 import org.waggle.driver.dataset.source.Source;
 import org.waggle.driver.dataset.validation.ProblemKeys;
 import org.waggle.driver.dataset.validation.RowValidator;
-import org.waggle.driver.dataset.validation.ValidatedRows;
 
 /** Finds out whether anything but ids tells the rows of an environment apart. */
 record EnvironmentRows(Snapshot snapshot) {
@@ -29,9 +28,8 @@ record EnvironmentRows(Snapshot snapshot) {
         RowValidator validator = snapshot.validator(source, all, false, 1, keys);
         MapPartitionsFunction<Row, Double> firstTwo =
                 rows -> StreamSupport.stream(Spliterators.spliteratorUnknownSize(rows, 0), false)
-                        .map(validator::test)
-                        .filter(row -> row.<Boolean>getAs(ValidatedRows.HELD_OUT))
-                        .map(row -> new Fingerprint(row.getAs(ValidatedRows.QUESTION)).share())
+                        .flatMap(row -> validator.asked(row).stream())
+                        .map(problem -> Fingerprint.of(problem.id()).share())
                         .distinct()
                         .limit(2)
                         .iterator();

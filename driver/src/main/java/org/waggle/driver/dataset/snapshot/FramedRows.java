@@ -23,18 +23,19 @@ import org.waggle.executor.prompt.task.RowTask;
 
 /** Finds out whether a dataset's problems are in its {@link RowMessages#frame frames}, before a few stock requests. */
 record FramedRows(Snapshot snapshot, DataOrigin origin) {
-    /** So many questions are no stock requests. Each task stops there, so the partitions do not change the result. */
-    private static final int MANY = 256;
-
     private static final Set<String> MAY_FRAME =
             Set.of(RowTask.MESSAGES, RowTask.SYSTEM, RowTask.CHAT, RowTask.TOOLS, RowTask.PROMPT_TOOLS, RowTask.CHOSEN);
 
     /** Returns whether the rows have few {@link Questions}, and more than twice as many frames. */
     boolean differByFrame() {
         RowTask settings = snapshot.settings();
-        return !Collections.disjoint(settings.columns().keySet(), MAY_FRAME)
+        return mayFrame(settings)
                 && ReadFailure.translating(
                         settings.path(), () -> SmallBatches.during(snapshot.session(), settings, this::counted));
+    }
+
+    static boolean mayFrame(RowTask settings) {
+        return !Collections.disjoint(settings.columns().keySet(), MAY_FRAME);
     }
 
     private boolean counted() {
@@ -48,17 +49,17 @@ record FramedRows(Snapshot snapshot, DataOrigin origin) {
                 .distinct()
                 .agg(count_if(col("value").geq(0)), count_if(col("value").lt(0)))
                 .first();
-        return counts.getLong(0) < MANY && counts.getLong(1) > 2 * counts.getLong(0);
+        return Questions.differByFrame(counts.getLong(0), counts.getLong(1));
     }
 
-    /** The keys of frames are negative. */
+    /** The keys of frames are negative. Each task stops at many questions, whatever the partitions are. */
     private static Iterator<Double> keys(Iterator<Row> rows, RowValidator validator) {
         Set<Double> questions = new HashSet<>();
         Set<Double> frames = new HashSet<>();
-        while (rows.hasNext() && questions.size() < MANY) {
+        while (rows.hasNext() && questions.size() < Questions.MANY) {
             validator.asked(rows.next()).ifPresent(problem -> {
                 questions.add(Questions.of(problem).share());
-                if (frames.size() < 2 * MANY) {
+                if (frames.size() < 2 * Questions.MANY) {
                     frames.add(Fingerprint.of(RowMessages.frame(problem)).share() - 1);
                 }
             });

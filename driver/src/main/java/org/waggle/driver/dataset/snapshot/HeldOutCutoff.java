@@ -117,7 +117,9 @@ record HeldOutCutoff(Snapshot snapshot, DataOrigin trained) {
             Dataset<Double> hashes = shuffled.coalesce(1).persist(StorageLevel.DISK_ONLY());
             try {
                 long prompts = hashes.count();
-                return (snapshot.split().hasGroups() ? prompts < 2 : prompts * share < 1)
+                return (snapshot.split().hasGroups() || snapshot.split().seen() != null
+                                ? prompts < 2
+                                : prompts * share < 1)
                         ? OptionalDouble.empty()
                         : OptionalDouble.of(above(hashes, (int) Math.min(Math.ceil(prompts * share), prompts - 1.0)));
             } finally {
@@ -128,7 +130,7 @@ record HeldOutCutoff(Snapshot snapshot, DataOrigin trained) {
 
     private static double above(Dataset<Double> hashes, int count) {
         Row last = hashes.orderBy(HASH).limit(count).agg(max(HASH)).first();
-        return last.isNullAt(0) ? 0 : Math.nextUp(last.getDouble(0));
+        return last.isNullAt(0) ? 0 : Math.min(1, Math.nextUp(last.getDouble(0)));
     }
 
     /** Runs a query over the distinct hashes of the usable rows. */

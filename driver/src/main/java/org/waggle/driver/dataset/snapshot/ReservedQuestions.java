@@ -1,9 +1,9 @@
 package org.waggle.driver.dataset.snapshot;
 
+import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
-import java.util.stream.Stream;
+import java.util.Optional;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.function.FlatMapFunction;
 import org.apache.spark.api.java.function.MapFunction;
@@ -28,77 +28,84 @@ import org.waggle.executor.prompt.task.Preprocessing;
 import org.waggle.executor.prompt.task.RowTask;
 
 /**
- * Keeps questions out of training that are not among a snapshot's held-out rows: those of its dataset's test splits
- * and, if it is a phase's own, those that the run holds out or leaves for tests.
+ * Keeps out of training what a dataset's held-out and test rows ask and, if it is a phase's own, what those of the run
+ * ask. {@link HeldOutOverlap} saves this pass over the data where only equal prompts can match.
  *
  * @param trained the snapshot's training data
  */
 record ReservedQuestions(Snapshot snapshot, DataOrigin trained) {
     /** Returns validated rows, of which the training rows that ask such a question are dropped. */
     Dataset<Row> removedFrom(Dataset<Row> rows) {
-        RowTask settings = snapshot.settings();
-        if (!(settings.preprocessing() instanceof Preprocessing.Standard)) {
+        if (!(snapshot.settings().preprocessing() instanceof Preprocessing.Standard)) {
             return rows;
         }
-        List<Dataset<Double>> keys = new ArrayList<>();
-        snapshot.origins().otherTests(settings).forEach(test -> keys.add(read(snapshot, test, ReservedQuestions::own)));
+        List<Dataset<Row>> reserved = ofDataset();
         if (snapshot.required().measured() instanceof SnapshotTask run
                 && !snapshot.required().consumers().onlyMeasure()
                 && run.size(Split.HELD_OUT) > 0) {
-            // What the run trains on as well, such as a greeting or a stock request, is no question to keep unseen.
-            keys.add(tests(run).stream()
-                    .reduce(stored(run, Split.HELD_OUT), Dataset::union)
-                    .except(stored(run, Split.TRAIN)));
+            reserved.addAll(ofRun(run));
         }
-        if (keys.isEmpty()) {
+        if (reserved.isEmpty()) {
             return rows;
         }
         snapshot.spark().setJobDescription("data");
-        QuestionSet reserved = QuestionSet.of(
-                snapshot.spark(), keys.stream().reduce(Dataset::union).orElseThrow());
-        boolean byQuestion = !new FramedRows(snapshot, trained).differByFrame();
+        QuestionSet shared = Questions.shared(
+                asked(snapshot.source(trained, true), snapshot, trained, snapshot.sample(), RowValidator::asked),
+                reserved.stream().reduce(Dataset::union).orElseThrow());
         MapFunction<Row, Row> unlessReserved = row -> ValidatedRows.status(row).isKept()
                         && ValidatedRows.status(row) != RowStatus.HELD_OUT
-                        && asked(row, settings, byQuestion).anyMatch(reserved::contains)
+                        && isAmong(row, shared)
                 ? ValidatedRows.counted(RowStatus.IN_HELD_OUT)
                 : row;
         return rows.map(unlessReserved, Encoders.row(ValidatedRows.SCHEMA));
     }
 
-    private static Stream<Fingerprint> asked(Row row, RowTask settings, boolean byQuestion) {
-        Fingerprint own = new Fingerprint(row.getAs(ValidatedRows.QUESTION));
+    /** A truncated prompt no longer identifies its row, but the id does. */
+    private static boolean isAmong(Row row, QuestionSet shared) {
         Problem problem = ValidatedRows.problem(row);
-        return byQuestion && Questions.identify(problem, own) ? Questions.askedBy(problem, settings) : Stream.of(own);
+        return shared.contains(problem)
+                || shared.contains(Questions.standIn(problem, new Fingerprint(row.getAs(ValidatedRows.QUESTION))));
     }
 
-    private Dataset<Double> stored(SnapshotTask run, Split split) {
-        FlatMapFunction<Long, Double> keys = file ->
-                keys(run.problems(split, file.intValue()), run.settings()).iterator();
-        return snapshot.session().range(run.files(split)).flatMap(keys, Encoders.DOUBLE());
+    private List<Dataset<Row>> ofDataset() {
+        RowTask settings = snapshot.settings();
+        List<Dataset<Row>> reserved = new ArrayList<>();
+        snapshot.origins()
+                .otherTests(settings)
+                .forEach(test -> reserved.add(read(snapshot, test, RowValidator::asked)));
+        if (FramedRows.mayFrame(settings) || settings.columns().containsKey(RowTask.HISTORY)) {
+            snapshot.origins().heldOut(settings).forEach(set -> reserved.add(read(snapshot, set, RowValidator::asked)));
+            RowSplit.Marks marks = snapshot.split().marks();
+            if (marks == RowSplit.Marks.VALIDATION || marks == RowSplit.Marks.TEST) {
+                reserved.add(asked(
+                        snapshot.source(trained, true),
+                        snapshot,
+                        trained,
+                        snapshot.sample(),
+                        RowValidator::askedIfMarked));
+            }
+        }
+        return reserved;
     }
 
     /** A snapshot does not store test rows, so they are read from the run's data. */
-    private List<Dataset<Double>> tests(SnapshotTask run) {
+    private List<Dataset<Row>> ofRun(SnapshotTask run) {
+        FlatMapFunction<Long, Problem> heldOut =
+                file -> run.problems(Split.HELD_OUT, file.intValue()).iterator();
+        List<Dataset<Row>> reserved = new ArrayList<>();
+        reserved.add(Questions.askedBy(snapshot.session().range(run.files(Split.HELD_OUT)), heldOut));
         RowTask settings = run.settings();
         Snapshot reader = new Snapshot(snapshot.spark(), settings, snapshot.model(), RequiredColumns.NONE)
                 .of(snapshot.sample())
                 .splitBy(new RowSplit(0, RowSplit.Marks.VALIDATION));
-        List<Dataset<Double>> keys = new ArrayList<>();
         try {
-            for (DataOrigin test : reader.origins().otherTests(settings)) {
-                keys.add(read(
-                        reader,
-                        test,
-                        rows -> row -> keys(rows.asked(row).stream(), settings).iterator()));
-            }
+            reader.origins()
+                    .otherTests(settings)
+                    .forEach(test -> reserved.add(read(reader, test, RowValidator::asked)));
             if (SnapshotManifest.read(reader.storage(), new Path(run.folder()))
                     .filter(manifest -> manifest.counts().containsKey(RowStatus.TEST))
                     .isPresent()) {
-                keys.add(read(
-                        reader,
-                        reader.origins().all(settings),
-                        rows -> row ->
-                                keys(rows.askedIfMarked(row).stream(), settings).iterator()));
+                reserved.add(read(reader, reader.origins().all(settings), RowValidator::askedIfMarked));
             }
         } catch (RunException e) {
             // A begun run continues although its data are gone.
@@ -106,26 +113,24 @@ record ReservedQuestions(Snapshot snapshot, DataOrigin trained) {
                 throw e;
             }
         }
-        return keys;
+        return reserved;
     }
 
-    private static Stream<Double> keys(Stream<Problem> problems, RowTask settings) {
-        return problems.flatMap(problem -> Questions.askedBy(problem, settings)).map(Fingerprint::share);
+    private interface Reading extends Serializable {
+        Optional<Problem> of(RowValidator validator, Row row);
     }
 
-    /** Within a dataset, rows have the same keys as in its snapshot. */
-    private static FlatMapFunction<Row, Double> own(RowValidator validator) {
-        return row -> Stream.of(validator.test(row))
-                .filter(test -> test.<Boolean>getAs(ValidatedRows.HELD_OUT))
-                .map(test -> new Fingerprint(test.getAs(ValidatedRows.QUESTION)).share())
-                .iterator();
-    }
-
-    private static Dataset<Double> read(
-            Snapshot reader, DataOrigin origin, Function<RowValidator, FlatMapFunction<Row, Double>> keys) {
+    private static Dataset<Row> read(Snapshot reader, DataOrigin origin, Reading reading) {
         Source source = Source.open(reader.session(), reader.settings(), origin, Source.Selection.PRESENT);
         RowSample taken = reader.sample().isAll() ? RowSample.ALL : RowSample.of(origin, () -> source);
-        return taken.from(source.rows())
-                .flatMap(keys.apply(reader.validator(source, origin, true, 1)), Encoders.DOUBLE());
+        return asked(source, reader, origin, taken, reading);
+    }
+
+    private static Dataset<Row> asked(
+            Source source, Snapshot reader, DataOrigin origin, RowSample taken, Reading reading) {
+        RowValidator validator = reader.validator(source, origin, true, 1);
+        return Questions.askedBy(
+                taken.from(source.rows()),
+                row -> reading.of(validator, row).stream().iterator());
     }
 }

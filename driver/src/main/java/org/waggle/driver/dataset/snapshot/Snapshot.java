@@ -107,7 +107,7 @@ public record Snapshot(
     /** Returns this writer, with the conversations in one split that are equal up to a number of replies. */
     Snapshot byOpenings(int replies) {
         RowSplit whole = new RowSplit(
-                split.cutoff(), split.marks(), spark.sc().longAccumulator(), replies, null, split.byQuestion());
+                split.cutoff(), split.marks(), spark.sc().longAccumulator(), replies, split.seen(), split.byQuestion());
         return new Snapshot(spark, settings, model, required, observed, sample, whole);
     }
 

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Split;
+import org.waggle.common.recipe.ModelRecipe;
 import org.waggle.common.recipe.NewDataRecipe;
 import org.waggle.common.recipe.NodeRecipe;
 import org.waggle.common.recipe.PhaseRecipe;
@@ -36,6 +37,7 @@ import org.waggle.executor.score.reward.external.TrlReward;
  *     and the completion
  * @param environment the recipe's environment, which may be none
  * @param newDataColumn the column by which a series finds new rows; empty if there is none
+ * @param starts the paths of the models that the phases train; none in a series, whose split must not move
  */
 public record Consumers(
         List<PhaseRecipe> phases,
@@ -45,11 +47,12 @@ public record Consumers(
         boolean takeTypedRows,
         boolean openEpisodes,
         Environment environment,
-        String newDataColumn)
+        String newDataColumn,
+        List<String> starts)
         implements Serializable {
     /** No phases or rewards to validate rows against. */
-    public static final Consumers NONE =
-            new Consumers(List.of(), OfSplit.NONE, OfSplit.NONE, false, false, false, new Environment.None(), "");
+    public static final Consumers NONE = new Consumers(
+            List.of(), OfSplit.NONE, OfSplit.NONE, false, false, false, new Environment.None(), "", List.of());
 
     /**
      * The consumers of one split.
@@ -96,7 +99,8 @@ public record Consumers(
                 takesRows || everywhere.stream().anyMatch(TrlReward::isIn),
                 recipe.hasEnvironment() && phases.stream().allMatch(Consumers::usesEnvironment),
                 recipe.environment(),
-                newDataColumn(recipe.scheduled()));
+                newDataColumn(recipe.scheduled()),
+                starts(recipe, phases));
         // Each node may pair its own task with its own rewards.
         return recipe.nodes().isEmpty() ? all : all.withoutRewards();
     }
@@ -123,7 +127,18 @@ public record Consumers(
                 TrlReward.isIn(rewards),
                 false,
                 new Environment.None(),
-                "");
+                "",
+                List.of());
+    }
+
+    private static List<String> starts(Recipe recipe, List<PhaseRecipe> phases) {
+        return phases.stream()
+                .filter(phase -> phase.trains() && !(recipe.scheduled() instanceof ScheduledRecipe.Series))
+                .map(phase -> recipe.model(phase.model()))
+                .flatMap(model ->
+                        model instanceof ModelRecipe.Pretrained start ? Stream.of(start.path()) : Stream.empty())
+                .distinct()
+                .toList();
     }
 
     private static String newDataColumn(ScheduledRecipe scheduled) {
@@ -151,7 +166,8 @@ public record Consumers(
                 takeTypedRows || takesRows,
                 !(environment instanceof Environment.None),
                 environment,
-                newDataColumn);
+                newDataColumn,
+                starts);
     }
 
     /**
@@ -167,7 +183,8 @@ public record Consumers(
                 takeTypedRows,
                 openEpisodes,
                 environment,
-                newDataColumn);
+                newDataColumn,
+                starts);
     }
 
     private static boolean anyTakesSourceColumns(Map<String, Reward> rewards) {

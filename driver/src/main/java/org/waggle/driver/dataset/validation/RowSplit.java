@@ -23,7 +23,7 @@ import org.waggle.executor.text.tokenizer.ReservedExtra;
  * @param grouped counts the rows that are split by the opening of their conversation or by their images; null to split
  *     each row by its whole prompt
  * @param replies the number of replies in such an opening
- * @param chosen the questions to hold out whatever the cutoff; null for none
+ * @param seen the rows that a model has learned, which are never held out; null for none
  * @param byQuestion whether a prompt is hashed as its {@link Questions question}, so that other datasets split alike
  */
 public record RowSplit(
@@ -31,7 +31,7 @@ public record RowSplit(
         Marks marks,
         @Nullable LongAccumulator grouped,
         int replies,
-        @Nullable QuestionSet chosen,
+        @Nullable QuestionSet seen,
         boolean byQuestion)
         implements Serializable {
     private static final Pattern YES = Pattern.compile("(?i)\\s*(t(rue)?|y(es)?|1(\\.0+)?)\\s*");
@@ -40,11 +40,6 @@ public record RowSplit(
     /** Creates a rule that splits each row by its whole prompt. */
     public RowSplit(double cutoff, Marks marks) {
         this(cutoff, marks, null, 0, null, false);
-    }
-
-    /** Returns the rule that holds out exactly these questions. */
-    public static RowSplit of(QuestionSet chosen) {
-        return new RowSplit(0, Marks.IGNORED, null, 0, chosen, false);
     }
 
     /** Which marks occur is known only after a pass over the data, so the first pass counts them. */
@@ -61,21 +56,30 @@ public record RowSplit(
 
     /** Returns the same rule with another cutoff. */
     public RowSplit at(double other) {
-        return new RowSplit(other, marks, grouped, replies, chosen, byQuestion);
+        return new RowSplit(other, marks, grouped, replies, seen, byQuestion);
+    }
+
+    /** Returns the same rule, which holds out none of these rows. */
+    public RowSplit without(QuestionSet learned) {
+        return new RowSplit(cutoff, marks, grouped, replies, learned, byQuestion);
     }
 
     /** Returns the same rule for the {@link Questions} of the prompts. */
     public RowSplit ofQuestions() {
-        return new RowSplit(cutoff, marks, grouped, replies, chosen, true);
+        return new RowSplit(cutoff, marks, grouped, replies, seen, true);
     }
 
     /**
      * Returns the number that is compared with the cutoff. A later turn gets that of its conversation's opening, since
-     * a log with a row for each turn repeats the earlier replies. In the first pass, a row with images gets theirs.
+     * a log with a row for each turn repeats the earlier replies. In the first pass, a row with images gets theirs. A
+     * row that is {@link #seen} gets at least 1.
      *
      * @param question the row's fingerprint, which decides alone if it does not come from the prompt
      */
     public double share(RowTask settings, Problem problem, Fingerprint question) {
+        if (isSeen(problem)) {
+            return 1 + question.share();
+        }
         if (grouped == null) {
             return shareOf(problem, problem, question);
         }
@@ -101,9 +105,11 @@ public record RowSplit(
 
     /** Returns whether a row without a mark is held out. */
     boolean holdsOut(RowTask settings, Problem problem, Fingerprint question) {
-        return chosen == null
-                ? share(settings, problem, question) < cutoff
-                : chosen.contains(ValidatedRows.question(problem));
+        return share(settings, problem, question) < cutoff;
+    }
+
+    boolean isSeen(Problem problem) {
+        return seen != null && seen.contains(problem);
     }
 
     /** Returns, on the driver, whether any row has been split by the opening of its conversation or by its images. */
@@ -119,8 +125,8 @@ public record RowSplit(
         }
         return Optional.of(
                 found.size() == 1
-                        ? new RowSplit(cutoff, Marks.IGNORED, grouped, replies, chosen, byQuestion)
-                        : new RowSplit(0, hasValidation ? Marks.VALIDATION : Marks.TEST));
+                        ? new RowSplit(cutoff, Marks.IGNORED, grouped, replies, seen, byQuestion)
+                        : new RowSplit(0, hasValidation ? Marks.VALIDATION : Marks.TEST, null, 0, seen, false));
     }
 
     /** Returns the status that a row's mark gives it; empty for a row that may be trained on. */

@@ -139,19 +139,7 @@ public record RowValidator(
         }
     }
 
-    /**
-     * Returns a placeholder for a row that is not validated, such as a test row, with its question unless that cannot
-     * be read.
-     */
-    public Row test(Row row) {
-        try {
-            return decoder.isBlank(row) ? ValidatedRows.counted(RowStatus.TEST) : test(decoder.decode(row));
-        } catch (BadRow e) {
-            return ValidatedRows.counted(RowStatus.TEST);
-        }
-    }
-
-    /** Returns a row's problem without validating it; empty if that cannot be read. */
+    /** Returns the {@link Questions#standIn} of a row's problem without validating it; empty if that cannot be read. */
     public Optional<Problem> asked(Row row) {
         return asked(row, any -> true);
     }
@@ -167,7 +155,8 @@ public record RowValidator(
         try {
             return decoded.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(read(decoded.get(), JsonNodeFactory.instance.objectNode()));
+                    : Optional.of(identified(decoded.get(), JsonNodeFactory.instance.objectNode()))
+                            .map(own -> Questions.standIn(own.problem(), own.question()));
         } catch (BadRow e) {
             return Optional.empty();
         }
@@ -192,7 +181,9 @@ public record RowValidator(
             throws BadRow {
         Identified own = identified(row, typed);
         boolean isHeldOut = heldOut || isMarked || split.holdsOut(settings, own.problem(), own.question());
-        return checked(row, own.problem(), own.question(), isHeldOut, location, observers);
+        return isHeldOut && split.isSeen(own.problem())
+                ? test(row)
+                : checked(row, own.problem(), own.question(), isHeldOut, location, observers);
     }
 
     private record Identified(Problem problem, Fingerprint question) {}

@@ -17,6 +17,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Log;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.TemporaryData;
+import org.waggle.driver.dataset.snapshot.UnseenRows;
 import org.waggle.driver.dataset.tables.TableSnapshots;
 import org.waggle.driver.run.input.StoredCode;
 import org.waggle.driver.run.input.StoredPaths;
@@ -143,7 +144,8 @@ public final class Evaluation {
         ModelSpec model = subject.model().spec();
         Path own = new Path(scratch, "task");
         if (subject.rows().isPresent()) {
-            return subject.rows().get().opened(spark, bound, model, own, log);
+            Datasets.unseen(spark, bound, model, own, subject.rows().get(), log);
+            return Datasets.opened(spark, bound, model, own, log);
         }
         Path folder = inputs.data()
                 .filter(data -> Datasets.areAt(HadoopSettings.storage(spark), data))
