@@ -108,8 +108,17 @@ class LostPartsIT {
         assertThat(data.warnings()).map(Warning::name).contains("unread-message-keys");
     }
 
+    @Test
+    void anObjectReachesATemplateThatTakesOnlyText() throws IOException {
+        useTemplate(DataPreview.CHATML.replace("{{ m.content }}", "{{ m.content if m.content is string }}"));
+
+        assertThat(data.shown(data.file("a.jsonl", ROW.formatted("{'ask':'Is it warm?'}", "")), "sft"))
+                .contains("Is it warm?");
+        assertThat(data.refusals()).isEmpty();
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"{'ask':'Is it warm?'}", "['Is it','warm?']", "[{'type':'text','content':'Warm?'}]"})
+    @ValueSource(strings = {"['Is it','warm?']", "[{'type':'text','content':'Warm?'}]"})
     void contentThatIsRenderedAsNothingStopsARun(String content) throws IOException {
         String task = data.file("a.jsonl", ROW.formatted(content, ""));
         data.shown(task, "sft");
