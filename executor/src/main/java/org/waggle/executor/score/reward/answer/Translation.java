@@ -30,6 +30,7 @@ final class Translation {
             new Rule(AFTER_VALUE + UNIT + any("and") + " ?" + BEFORE_VALUE, " and "),
             new Rule("\\\\text\\{ ?(?:" + any("or") + "|" + any("and") + ") ?}", ","),
             new Rule(any("not") + " ?" + BEFORE_VALUE, " is not "),
+            new Rule(any("bound") + " ?" + BEFORE_VALUE, " less than "),
             new Rule(AFTER_VALUE + " ?" + any("wrong"), " is wrong "),
             // A change of script ends a word.
             new Rule("(?<=%1$s)(?=[-(\\w$\\\\])|(?<=[\\w$)%%])(?=%1$s)".formatted(Characters.FOREIGN), " "));

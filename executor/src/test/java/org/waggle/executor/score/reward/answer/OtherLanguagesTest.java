@@ -116,6 +116,9 @@ class OtherLanguagesTest {
                 "11 oder 12",
                 "11 or 12",
                 "Die Antwort ist nicht 12.",
+                "Die Antwort ist weniger als 12",
+                "La respuesta es más de 12.",
+                "答案小于12",
                 "The answer is not 12.",
                 "It cannot be 12",
                 "less than 12")) {
