@@ -35,6 +35,9 @@ record AnswerChoices(List<String> texts, List<String> labels) {
      */
     static final String NUMBERED_FROM = "answer_from_";
 
+    /** The role of a column that holds the correct choice's text, even where that looks like a letter or a number. */
+    static final String BY_TEXT = NUMBERED_FROM + "text";
+
     private static final int MAX_CHOICES = 26;
     private static final Pattern LETTERED = Pattern.compile("(?s)\\(?([A-Za-z]) ?[.):]\\s*(.*)");
 
@@ -131,7 +134,8 @@ record AnswerChoices(List<String> texts, List<String> labels) {
         if (key.isEmpty() || (key.equals("-1") && !texts.contains(key))) {
             return "";
         }
-        int index = isAnswerAChoice(row) ? texts.indexOf(key) : asShown(row, unambiguousIndex(row, key));
+        boolean isText = isAnswerAChoice(row) || (row.has(BY_TEXT) && texts.contains(key));
+        int index = isText ? texts.indexOf(key) : asShown(row, unambiguousIndex(row, key));
         if (index < 0 || index >= texts.size()) {
             throw new BadRow(
                     "column '%s' is '%s' (must be the letter, the text or the index from 0 of one of the %d choices)",

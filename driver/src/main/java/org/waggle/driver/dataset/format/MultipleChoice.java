@@ -64,8 +64,8 @@ record MultipleChoice() implements DatasetFormat {
     }
 
     /**
-     * Infers whether answers number the choices from 0 or from 1. A single row cannot show this, so the range of the
-     * whole answer column decides.
+     * Infers whether answers number the choices from 0 or from 1, or are their texts. A single row cannot show this, so
+     * the range of the whole answer column decides.
      */
     private static void assignNumbering(Roles roles, Map<String, String> choices, String answer) {
         String list = choices.get(RowTask.CHOICES);
@@ -74,6 +74,9 @@ record MultipleChoice() implements DatasetFormat {
             if (count > 1 && roles.schema().spans(answer, first, first + count - 1)) {
                 roles.columns().put(AnswerChoices.NUMBERED_FROM + first, answer);
             }
+        }
+        if (list == null && !choices.containsValue(answer) && roles.schema().exceedsLabels(answer, count)) {
+            roles.columns().put(AnswerChoices.BY_TEXT, answer);
         }
         // Otherwise a class label counts from 0, and columns such as option1 from 1.
         boolean hasConvention = answer.equalsIgnoreCase(RowTask.LABEL)

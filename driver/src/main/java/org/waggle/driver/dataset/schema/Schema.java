@@ -44,6 +44,15 @@ public final class Schema implements Serializable {
     private static final Pattern NUMBER =
             Pattern.compile("-?(0|[1-9][0-9]{0,19})(\\.[0-9]{1,30})?([eE][-+]?[0-9]{1,3})?");
     private static final Pattern INDEX = Pattern.compile("[0-9]{1,2}");
+    /** A choice's letter may have brackets, as in (A). */
+    private static final int LETTER_LENGTH = 3;
+
+    /**
+     * In a range of indices, these stand for a text of up to {@link #LETTER_LENGTH} characters, and for a longer one.
+     */
+    private static final int LETTER = -1;
+
+    private static final int WORD = -2;
     private static final int SAMPLE_CHARACTERS = 64;
     /**
      * The maximum keys recorded per nested object; further keys are ignored. An object may be a map whose keys differ
@@ -170,13 +179,21 @@ public final class Schema implements Serializable {
     }
 
     private void measureScalar(String column, String value) {
-        int index = INDEX.matcher(value).matches() ? Integer.parseInt(value) : -1;
+        int index = INDEX.matcher(value).matches()
+                ? Integer.parseInt(value)
+                : value.strip().length() <= LETTER_LENGTH ? LETTER : WORD;
         indices.merge(column, new Range(index, index), Range::and);
     }
 
     /** Whether a top-level column holds only integers, with exactly this minimum and maximum, both in [0, 99]. */
     public boolean spans(String column, int min, int max) {
         return new Range(min, max).equals(indices.get(column));
+    }
+
+    /** Whether a top-level column has a value that is neither a letter nor the number of one of so many choices. */
+    public boolean exceedsLabels(String column, int choices) {
+        Range range = indices.get(column);
+        return range != null && (range.min() == WORD || range.max() > choices);
     }
 
     /** Returns the length of the longest list in a top-level column; 0 if it has none. */

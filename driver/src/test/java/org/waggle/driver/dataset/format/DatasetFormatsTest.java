@@ -208,6 +208,15 @@ class DatasetFormatsTest {
     }
 
     @Test
+    void aNumberAmongAnswersThatAreTextsIsATextToo() throws Exception {
+        String text = "{'question':'q','option1':'3','option2':'1','option3':'none','answer':'%s'}";
+        Schema schema = new Schema().add(row(text.formatted("none"))).add(row(text.formatted("1")));
+        RowProblem reader = new RowProblem(Settings.of(DatasetFormats.roles(schema, "data")), true, true);
+
+        assertThat(reader.of(row(text.formatted("1"))).answer()).isEqualTo("B");
+    }
+
+    @Test
     void anAnswerThatSuggestsCountingFromOneCannotBeDropped() {
         assertThatThrownBy(() -> problem(row("{'question':'q','choices':['oak','tin'],'label':2}")))
                 .isInstanceOf(RunException.class)
