@@ -161,7 +161,8 @@ class ContinuedModelIT {
     @Test
     void anEvaluationByAnotherRecipePromptsTheModelAsItWasTrained() throws IOException {
         String recipe = "{models: {policy: {path: '%s'}}, task: {path: '%s', held-out: 4}, phases: [sft]}";
-        String open = file("open.yaml", recipe.formatted(MODEL, rows));
+        String unseen = file("unseen.jsonl", Files.readString(Path.of(rows)).replace("table", "room"));
+        String open = file("open.yaml", recipe.formatted(MODEL, unseen));
         String stated = "--set=models.policy.prompts={type: chat, system: '%s'}";
 
         String inherited = succeeded("evaluate", first, "--json", "--recipe", open);

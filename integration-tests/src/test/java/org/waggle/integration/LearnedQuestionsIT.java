@@ -83,7 +83,50 @@ class LearnedQuestionsIT {
                 .contains("on 3 rows", "Not scored: 4 rows (in the training data of");
     }
 
+    @Test
+    void aFewNewQuestionsAreNotAllHeldOut() throws IOException {
+        assertThat(heldOut(trained("three", first, file("three.jsonl", 0, 63, TEXT::formatted))))
+                .hasSize(1);
+        assertThat(heldOut(trained("one", first, file("one.jsonl", 0, 61, TEXT::formatted))))
+                .isEmpty();
+    }
+
+    @Test
+    void aRecipeIsScoredWithoutWhatTheModelHasLearned() throws IOException {
+        Path rows = file("recipe.jsonl", 0, 62, TEXT::formatted);
+        String recipe = "--recipe=" + recipe("evaluated", "task: '%s', phases: [%s]".formatted(rows, DataPreview.GRPO));
+
+        assertThat(recorded("--set=rewards.r=", first, recipe)).containsExactly(60, 61);
+        assertThat(recorded("--set=rewards.r=", first, recipe, "--set=task.held-out=5"))
+                .containsExactly(60, 61);
+    }
+
+    @Test
+    void anExtendedPromptIsLearnedAndAScoredOneIsNot() throws IOException {
+        String code = "{'question':'%d+1=','answer':'1','tests':'assert f() == 1'}";
+        String phases =
+                """
+                task: {path: '%s', held-out: 0}, evaluators: {}, phases: [
+                  {type: grpo, steps: 1, problems: 2, rewards: {code: code}, sampler: {settings: {max-tokens: 1}}},
+                  {type: score, steps: 1, task: {path: '%s', held-out: 0}}]""".formatted(file("code.jsonl", 0, 3, code::formatted), file("scored.jsonl", 3, 5, TEXT::formatted));
+        String run = folder.resolve("code").toString();
+        Waggle.Outcome outcome = waggle("train", recipe("code", phases).toString(), "--run=" + run);
+        assertThat(outcome.code()).as(outcome.err()).isZero();
+
+        assertThat(scored(run, file("asked.jsonl", 0, 6, TEXT::formatted))).containsExactly(3, 4, 5);
+    }
+
+    private static Path recipe(String name, String keys) throws IOException {
+        return Files.writeString(
+                folder.resolve(name + ".yaml"),
+                "{models: {policy: '%s'}, rewards: {r: finished}, %s}".formatted(VllmRuns.MODEL, keys));
+    }
+
     private static List<Integer> scored(String run, Path task) throws IOException {
+        return recorded("--reward=", run, "--task=" + task, "--samples=1", "--max-tokens=1");
+    }
+
+    private static List<Integer> recorded(String rewardFlag, String... arguments) throws IOException {
         Path seen = Files.createTempFile(folder, "seen", ".txt");
         Path reward = Files.writeString(
                 Files.createTempDirectory(folder, "reward").resolve("recorder.py"), """
@@ -94,8 +137,8 @@ class LearnedQuestionsIT {
                         seen.writelines(re.search(r"(\\d+)\\+", str(prompt))[1] + "\\n" for prompt in prompts)
                     return [0] * len(prompts)
                 """.formatted(seen));
-        Waggle.Outcome outcome =
-                waggle("evaluate", run, "--task=" + task, "--reward=" + reward, "--samples=1", "--max-tokens=1");
+        Waggle.Outcome outcome = waggle(Stream.concat(Stream.of("evaluate", rewardFlag + reward), Stream.of(arguments))
+                .toArray(String[]::new));
         assertThat(outcome.code()).as(outcome.err()).isZero();
         return Files.readAllLines(seen).stream()
                 .map(Integer::valueOf)

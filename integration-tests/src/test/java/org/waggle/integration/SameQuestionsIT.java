@@ -54,6 +54,16 @@ class SameQuestionsIT {
     }
 
     @Test
+    void aCountHoldsForConversationsThatGetTheNamesOfTheirTests() throws IOException {
+        String row = "{'prompt':[%s{'role':'user','content':'%%d+1='}],'tests':'assert f() == 1'}"
+                .formatted(SYSTEM.formatted("Be brief"));
+        Path code = file("code.jsonl", 0, 24, row::formatted);
+
+        assertThat(data.shown("{path: '%s', held-out: 7}".formatted(code), DataPreview.GRPO, "rewards={code: code}"))
+                .contains("17 to train on, 7 held out");
+    }
+
+    @Test
     void problemsInSystemMessagesAreSplitOneByOne() throws IOException {
         Path chats = file("chats.jsonl", 0, 200, n -> chat(n + "+1=", "Solve " + n % 8));
 

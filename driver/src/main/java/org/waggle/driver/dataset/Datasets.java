@@ -174,11 +174,11 @@ public final class Datasets {
         return preparing(snapshot, log, () -> rows.writeToTrain(snapshot, folder));
     }
 
-    /** Snapshots a recipe's dataset as {@link UnseenRows#writeToEvaluate} does. {@link #opened} then reuses that. */
+    /** Snapshots a recipe's dataset to evaluate on. {@link #opened} then reuses that. */
     public static void unseen(
-            JavaSparkContext spark, Recipe recipe, ModelSpec model, Path folder, UnseenRows rows, Log log) {
+            JavaSparkContext spark, Recipe recipe, ModelSpec model, Path folder, UnseenRows.Choice rows, Log log) {
         snapshot(spark, recipe.task(), model, RequiredColumns.of(recipe))
-                .ifPresent(snapshot -> preparing(snapshot, log, () -> rows.writeToEvaluate(snapshot, folder)));
+                .ifPresent(snapshot -> preparing(snapshot, log, () -> rows.write(snapshot, folder)));
     }
 
     private static <T> T preparing(Snapshot snapshot, Log log, Supplier<T> work) {

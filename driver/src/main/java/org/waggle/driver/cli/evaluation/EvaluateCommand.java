@@ -194,7 +194,8 @@ public final class EvaluateCommand implements Runnable {
             throw RunException.input(
                     "Missing value: evaluators (the recipe defines none, and no validation loss for this model; see validation.loss and task.held-out)");
         }
-        Evaluation.Subject subject = new Evaluation.Subject(model, choice.checkpoint(), loss);
+        Evaluation.Subject subject = new Evaluation.Subject(
+                model, choice.checkpoint(), loss, Optional.of(new UnseenRows(List.of(source))::writeAsRecipe));
         Evaluation.Inputs inputs = Evaluation.Inputs.of(read, spark.storage(), snapshot(source, folders, read), own);
         // A run has reported on its own data when it began.
         Log log = inputs.data().isPresent() ? Evaluation.progress() : dataLog(read);
@@ -311,8 +312,9 @@ public final class EvaluateCommand implements Runnable {
         Evaluation.Inputs inputs =
                 new FlagRecipe(task, path, opened, task.environment().read(spark, source), context).inputs(overrides());
         Model model = choice.readFor(inputs.recipe(), spark.storage(), source);
-        Optional<UnseenRows> rows =
-                context.hasDecided(".held-out") ? Optional.of(new UnseenRows(List.of(path))) : Optional.empty();
+        Optional<UnseenRows.Choice> rows = context.hasDecided(".held-out")
+                ? Optional.of(new UnseenRows(List.of(path))::writeToEvaluate)
+                : Optional.empty();
         Evaluation.Subject subject = new Evaluation.Subject(model, 0, Optional.empty(), rows);
         SortedMap<String, Measurement> measured = new TreeMap<>();
         Evaluation.run(lazy.context(), inputs, subject, dataLog(inputs.recipe()), StopSignal.never())

@@ -1,5 +1,6 @@
 package org.waggle.driver.dataset.snapshot;
 
+import static org.apache.spark.sql.functions.col;
 import static org.apache.spark.sql.functions.max;
 
 import java.util.List;
@@ -7,8 +8,7 @@ import java.util.OptionalDouble;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.hadoop.fs.Path;
-import org.apache.spark.api.java.function.FilterFunction;
-import org.apache.spark.api.java.function.MapFunction;
+import org.apache.spark.api.java.function.MapPartitionsFunction;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Encoders;
 import org.apache.spark.sql.Row;
@@ -18,12 +18,12 @@ import org.waggle.driver.dataset.format.Fingerprint;
 import org.waggle.driver.dataset.reader.ReadFailure;
 import org.waggle.driver.dataset.reader.SmallBatches;
 import org.waggle.driver.dataset.source.DataOrigin;
+import org.waggle.driver.dataset.source.Source;
 import org.waggle.driver.dataset.validation.Consumers;
 import org.waggle.driver.dataset.validation.RowSplit;
 import org.waggle.driver.dataset.validation.RowStatus;
-import org.waggle.driver.dataset.validation.ValidatedRows;
+import org.waggle.driver.dataset.validation.RowValidator;
 import org.waggle.executor.prompt.task.HeldOut;
-import org.waggle.executor.prompt.task.RowTask;
 
 /**
  * Chooses where training data is split. Each prompt hashes to a {@link Fingerprint#share number in [0, 1)}, and is held
@@ -130,21 +130,22 @@ record HeldOutCutoff(Snapshot snapshot, DataOrigin trained) {
 
     private static double above(Dataset<Double> hashes, int count) {
         Row last = hashes.orderBy(HASH).limit(count).agg(max(HASH)).first();
-        return last.isNullAt(0) ? 0 : Math.min(1, Math.nextUp(last.getDouble(0)));
+        return last.isNullAt(0) ? 0 : Math.nextUp(last.getDouble(0));
     }
 
-    /** Runs a query over the distinct hashes of the usable rows. */
+    /** Runs a query over the distinct hashes of the usable rows that no model has learned. */
     private <R> R withHashes(Function<Dataset<Double>, R> query) {
-        FilterFunction<Row> isKept = row -> ValidatedRows.status(row).isKept();
-        RowSplit split = snapshot.split();
-        RowTask settings = snapshot.settings();
-        MapFunction<Row, Double> hash = row ->
-                split.share(settings, ValidatedRows.problem(row), new Fingerprint(row.getAs(ValidatedRows.QUESTION)));
         snapshot.spark().setJobDescription("data");
-        Supplier<R> job = () -> query.apply(snapshot.validatedRows(trained, false, 1)
-                .filter(isKept)
-                .map(hash, Encoders.DOUBLE())
-                .distinct());
+        Supplier<R> job = () -> {
+            Source source = snapshot.source(trained, false);
+            RowValidator validator = snapshot.validator(source, trained, false, 1);
+            MapPartitionsFunction<Row, Double> hashes = validator::shares;
+            return query.apply(snapshot.sample()
+                    .from(source.rows())
+                    .mapPartitions(hashes, Encoders.DOUBLE())
+                    .where(col(HASH).lt(1))
+                    .distinct());
+        };
         return ReadFailure.translating(
                 snapshot.settings().path(), () -> SmallBatches.during(snapshot.session(), snapshot.settings(), job));
     }

@@ -53,7 +53,7 @@ record RunLineage(Storage storage) {
         Stream<Path> ofNodes = YamlPath.at(recipe, "models").stream()
                 .flatMap(nodes -> YamlPath.children(nodes).stream())
                 .map(run::data);
-        Stream.concat(phases.stream().map(phase -> data(run, phase)), ofNodes)
+        Stream.concat(phases.stream().filter(RunLineage::trains).map(phase -> data(run, phase)), ofNodes)
                 .filter(data -> SnapshotManifest.read(storage, data).isPresent())
                 .forEach(snapshots::add);
         JsonNode absolute = json(run.paths());
@@ -89,6 +89,12 @@ record RunLineage(Storage storage) {
         } catch (IOException e) {
             return MissingNode.getInstance();
         }
+    }
+
+    /** A phase that only samples or scores selects no completion to train on. */
+    private static boolean trains(YamlNode phase) {
+        return Stream.of("selector", "selector.type")
+                .noneMatch(key -> YamlPath.text(phase, key).equals("none"));
     }
 
     private Path data(RunFolder run, YamlNode phase) {

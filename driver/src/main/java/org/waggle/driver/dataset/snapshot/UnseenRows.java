@@ -13,6 +13,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.message.Term;
 import org.waggle.driver.dataset.validation.QuestionSet;
 import org.waggle.driver.dataset.validation.Questions;
+import org.waggle.driver.dataset.validation.RowSplit;
 import org.waggle.driver.dataset.validation.RowStatus;
 import org.waggle.driver.dataset.validation.ValidatedRows;
 import org.waggle.driver.spark.HadoopSettings;
@@ -30,6 +31,12 @@ import org.waggle.executor.prompt.task.Table;
  * @param models their sources, for {@link RunLineage}
  */
 public record UnseenRows(List<String> models) {
+    /** One of the ways to write a snapshot to evaluate on. */
+    public interface Choice {
+        /** Writes the snapshot into a new folder. */
+        SnapshotManifest write(Snapshot snapshot, Path folder);
+    }
+
     /** Returns what the models' runs have trained on, for {@link Questions#shared}; empty if they have no runs. */
     public Optional<Dataset<Row>> trained(SparkSession spark) {
         List<String> files = new RunLineage(HadoopSettings.storage(spark))
@@ -49,30 +56,48 @@ public record UnseenRows(List<String> models) {
 
     /**
      * Writes a snapshot to train on. Unless the user has stated the split, it holds out no question that the models
-     * have learned. A table whose share is less than a row may then hold out nothing.
+     * have learned. A table whose share is less than a row, or with a single new question, may then hold out nothing.
      */
     public SnapshotManifest writeToTrain(Snapshot snapshot, Path folder) {
         SnapshotManifest usual = snapshot.write(folder);
         RowTask settings = snapshot.settings();
-        if (!(settings.heldOut() instanceof HeldOut.Marked
-                && settings.preprocessing() instanceof Preprocessing.Standard
-                && settings.preprocessing().packingOf(Split.HELD_OUT) == Packing.NONE
-                && snapshot.model() != null
-                && snapshot.model().shape() instanceof TextShape
-                && holdsOutRows(usual))) {
+        Optional<QuestionSet> seen = settings.heldOut() instanceof HeldOut.Marked && storesQuestions(snapshot)
+                ? seen(snapshot, folder, Split.HELD_OUT)
+                : Optional.empty();
+        if (seen.isEmpty()) {
             return usual;
         }
-        SnapshotManifest written = withoutSeen(snapshot, folder, Split.HELD_OUT).orElse(usual);
+        SnapshotManifest written = rewritten(snapshot, folder, snapshot.split().without(seen.get()));
         if (!holdsOutRows(written)
                 && written.counts().getOrDefault(RowStatus.TRAIN, 0L)
                                 * snapshot.split().cutoff()
-                        >= 1) {
+                        >= 1
+                && (written.counts().containsKey(RowStatus.TEST) || unseen(snapshot, folder, seen.get()) == 0)) {
             snapshot.storage().delete(folder);
             throw RunException.input(
                     "Cannot hold out rows of %s: the initial model was trained on their questions (give held-out data, or %s)",
                     Table.described(settings.path()), Term.SET_ADVICE.of("task.held-out=0"));
         }
         return written;
+    }
+
+    /**
+     * Writes a snapshot to evaluate on the split that a recipe takes from its training data. If the models have learned
+     * one of those rows, about as many are held out of the others.
+     */
+    public SnapshotManifest writeAsRecipe(Snapshot snapshot, Path folder) {
+        SnapshotManifest usual =
+                new UnseenRows(snapshot.required().consumers().starts()).writeToTrain(snapshot, folder);
+        Optional<QuestionSet> seen = snapshot.settings().heldOut().splitsTrainingData() && storesQuestions(snapshot)
+                ? seen(snapshot, folder, Split.HELD_OUT)
+                : Optional.empty();
+        if (seen.isEmpty()) {
+            return usual;
+        }
+        long all = usual.parts().stream().mapToLong(SnapshotManifest.Part::rows).sum();
+        double share = snapshot.split().cutoff() * all / Math.max(1, unseen(snapshot, folder, seen.get()));
+        RowSplit split = snapshot.split().at(Math.min(1, share)).without(seen.get());
+        return withRowsToEvaluate(snapshot, rewritten(snapshot, folder, split));
     }
 
     /**
@@ -83,35 +108,58 @@ public record UnseenRows(List<String> models) {
     public SnapshotManifest writeToEvaluate(Snapshot snapshot, Path folder) {
         Snapshot unhashed = snapshot.splitBy(snapshot.split().at(0));
         SnapshotManifest usual = unhashed.write(folder);
-        Optional<SnapshotManifest> rewritten = holdsOutRows(usual)
-                ? withoutSeen(unhashed, folder, Split.HELD_OUT)
-                : withoutSeen(snapshot.splitBy(snapshot.split().at(1)), folder, Split.TRAIN);
-        if (rewritten.isPresent() && !holdsOutRows(rewritten.get())) {
+        RowSplit split = unhashed.split().at(holdsOutRows(usual) ? 0 : 1);
+        return seen(snapshot, folder, holdsOutRows(usual) ? Split.HELD_OUT : Split.TRAIN)
+                .map(seen -> withRowsToEvaluate(snapshot, rewritten(snapshot, folder, split.without(seen))))
+                .orElse(usual);
+    }
+
+    private static SnapshotManifest withRowsToEvaluate(Snapshot snapshot, SnapshotManifest written) {
+        if (!holdsOutRows(written)) {
             throw RunException.input(
                     "Cannot choose the rows of %s to evaluate: the model was trained on all of them (give other data, or %s)",
                     Table.described(snapshot.settings().path()), Term.SET_ADVICE.of("task.held-out=0"));
         }
-        return rewritten.orElse(usual);
+        return written;
     }
 
-    /** Writes a folder's snapshot again if the models have learned one of the rows in its {@code tested} split. */
-    private Optional<SnapshotManifest> withoutSeen(Snapshot snapshot, Path folder, Split tested) {
+    private static boolean storesQuestions(Snapshot snapshot) {
+        Preprocessing preprocessing = snapshot.settings().preprocessing();
+        return preprocessing instanceof Preprocessing.Standard
+                && preprocessing.packingOf(Split.HELD_OUT) == Packing.NONE
+                && snapshot.model() != null
+                && snapshot.model().shape() instanceof TextShape;
+    }
+
+    /** Returns the rows of a folder's snapshot that the models have learned, if one is in its {@code tested} split. */
+    private Optional<QuestionSet> seen(Snapshot snapshot, Path folder, Split tested) {
         SparkSession spark = snapshot.session();
         List<String> files = files(spark, folder, tested);
-        Optional<Dataset<Row>> trained = files.isEmpty() ? Optional.empty() : trained(spark);
-        if (trained.isEmpty()) {
-            return Optional.empty();
-        }
-        List<String> all = Stream.of(Split.values())
-                .flatMap(split -> files(spark, folder, split).stream())
-                .toList();
-        QuestionSet seen = Questions.shared(asked(spark, all), trained.get());
-        FilterFunction<Row> isSeen = row -> seen.contains(ValidatedRows.problem(row));
-        if (PreviousHeldOut.rows(spark, files, 1).filter(isSeen).isEmpty()) {
-            return Optional.empty();
-        }
+        return files.isEmpty()
+                ? Optional.empty()
+                : trained(spark)
+                        .flatMap(trained -> Questions.sharedIfAny(
+                                asked(spark, files), asked(spark, files(spark, folder)), trained));
+    }
+
+    /** Counts the other rows of a folder's snapshot. */
+    private static long unseen(Snapshot snapshot, Path folder, QuestionSet seen) {
+        SparkSession spark = snapshot.session();
+        FilterFunction<Row> isNew = row -> !seen.contains(ValidatedRows.problem(row));
+        return PreviousHeldOut.rows(spark, files(spark, folder), 1)
+                .filter(isNew)
+                .count();
+    }
+
+    private static SnapshotManifest rewritten(Snapshot snapshot, Path folder, RowSplit split) {
         snapshot.storage().delete(folder);
-        return Optional.of(snapshot.splitBy(snapshot.split().without(seen)).write(folder));
+        return snapshot.splitBy(split).write(folder);
+    }
+
+    private static List<String> files(SparkSession spark, Path snapshot) {
+        return Stream.of(Split.values())
+                .flatMap(split -> files(spark, snapshot, split).stream())
+                .toList();
     }
 
     private static List<String> files(SparkSession spark, Path snapshot, Split split) {

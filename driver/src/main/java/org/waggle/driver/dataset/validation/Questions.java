@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.spark.api.java.JavaSparkContext;
@@ -115,9 +116,8 @@ public final class Questions {
                 .map(Questions::of)
                 .toList();
         Fingerprint question = turns.get(turns.size() - 1);
-        if (!isPlain) {
-            key.add(Kind.WHOLE, Fingerprint.of(problem.id()), question);
-        }
+        // A stored prompt may have been extended or truncated, but its id is that of the row as it was read.
+        key.add(Kind.WHOLE, Fingerprint.of(problem.id()), question);
         key.add(Kind.WHOLE, Fingerprint.of(question.name() + frame), question);
         key.add(Kind.QUESTION, question, Fingerprint.of(frame));
         for (int next = 1; next < turns.size(); next++) {
@@ -131,6 +131,25 @@ public final class Questions {
 
     /** Returns those of the {@code own} rows that ask what one of the {@code others} asks. */
     public static QuestionSet shared(Dataset<Row> own, Dataset<Row> others) {
+        return withShared(own, others, Questions::collected);
+    }
+
+    /** As {@link #shared}, but collects nothing unless one of those rows is among the {@code tested} ones. */
+    public static Optional<QuestionSet> sharedIfAny(Dataset<Row> tested, Dataset<Row> own, Dataset<Row> others) {
+        return withShared(
+                own,
+                others,
+                rows -> Optional.of(rows)
+                        .filter(all -> !all.intersect(tested.select(ROW)).isEmpty())
+                        .map(Questions::collected));
+    }
+
+    private static QuestionSet collected(Dataset<Row> rows) {
+        return QuestionSet.of(
+                JavaSparkContext.fromSparkContext(rows.sparkSession().sparkContext()), rows.as(Encoders.DOUBLE()));
+    }
+
+    private static <R> R withShared(Dataset<Row> own, Dataset<Row> others, Function<Dataset<Row>, R> query) {
         Dataset<Row> all = own.withColumn(IS_OWN, lit(true))
                 .union(others.withColumn(IS_OWN, lit(false)))
                 .persist(StorageLevel.DISK_ONLY());
@@ -148,13 +167,10 @@ public final class Questions {
                     .select(col(KEY).as("asked"), is(Kind.OPENING).as("opens"));
             Column isSame =
                     col(KEY).equalTo(col("asked")).and(not(is(Kind.OPENING).and(col("opens"))));
-            return QuestionSet.of(
-                    JavaSparkContext.fromSparkContext(own.sparkSession().sparkContext()),
-                    keys.where(col(IS_OWN))
-                            .join(asked, isSame, "left_semi")
-                            .select(explode(col(ROW)))
-                            .distinct()
-                            .as(Encoders.DOUBLE()));
+            return query.apply(keys.where(col(IS_OWN))
+                    .join(asked, isSame, "left_semi")
+                    .select(explode(col(ROW)))
+                    .distinct());
         } finally {
             all.unpersist();
         }

@@ -3,10 +3,12 @@ package org.waggle.driver.dataset.validation;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.SortedSet;
 import java.util.concurrent.Future;
 import java.util.function.IntConsumer;
@@ -81,6 +83,37 @@ public record RowValidator(
                 .map(row -> started(row, location.copy(), filters, observers))
                 .map(this::counted)
                 .iterator());
+    }
+
+    /**
+     * Returns the {@link RowSplit#share} of each usable row. A validated row does not tell it, since its prompt may
+     * have been extended or truncated.
+     */
+    public Iterator<Double> shares(Iterator<Row> rows) {
+        Queue<Row> pending = new ArrayDeque<>();
+        Iterable<Row> all = () -> rows;
+        Iterable<Row> validated = () -> call(StreamSupport.stream(all.spliterator(), false)
+                .peek(row -> {
+                    if (!decoder.isBlank(row)) {
+                        pending.add(row);
+                    }
+                })
+                .iterator());
+        return StreamSupport.stream(validated.spliterator(), false)
+                .map(result -> Optional.of(pending.remove())
+                        .filter(any -> ValidatedRows.status(result).isKept()))
+                .filter(Optional::isPresent)
+                .map(row -> share(row.orElseThrow()))
+                .iterator();
+    }
+
+    private double share(Row usable) {
+        try {
+            Identified own = identified(decoder.decode(usable), decoder.typed(usable));
+            return split.share(settings, own.problem(), own.question());
+        } catch (BadRow e) {
+            throw new IllegalStateException("Cannot read a validated row again", e);
+        }
     }
 
     /** What a task collects about its rows. */

@@ -97,9 +97,9 @@ public final class Evaluation {
      *
      * @param step seeds the sampling; a checkpoint's step reproduces the run's evaluation at that step
      * @param loss the validation loss to compute in addition to the evaluators
-     * @param rows chooses the rows in place of the task's {@code held-out}
+     * @param rows chooses the rows, unless a run's snapshot is used
      */
-    public record Subject(Model model, int step, Optional<ModelLoss> loss, Optional<UnseenRows> rows) {
+    public record Subject(Model model, int step, Optional<ModelLoss> loss, Optional<UnseenRows.Choice> rows) {
         /** Creates a subject that is evaluated on the task's held-out split. */
         public Subject(Model model, int step, Optional<ModelLoss> loss) {
             this(model, step, loss, Optional.empty());
@@ -143,15 +143,13 @@ public final class Evaluation {
                 .bind(recipe);
         ModelSpec model = subject.model().spec();
         Path own = new Path(scratch, "task");
-        if (subject.rows().isPresent()) {
-            Datasets.unseen(spark, bound, model, own, subject.rows().get(), log);
-            return Datasets.opened(spark, bound, model, own, log);
-        }
-        Path folder = inputs.data()
+        Optional<Path> stored = inputs.data()
                 .filter(data -> Datasets.areAt(HadoopSettings.storage(spark), data))
-                .map(new DriverFiles(spark)::readable)
-                .orElse(own);
-        return Datasets.opened(spark, bound, model, folder, log);
+                .map(new DriverFiles(spark)::readable);
+        if (stored.isEmpty()) {
+            subject.rows().ifPresent(rows -> Datasets.unseen(spark, bound, model, own, rows, log));
+        }
+        return Datasets.opened(spark, bound, model, stored.orElse(own), log);
     }
 
     private static SortedMap<String, Measurement> measure(Session session, Subject subject, Path scratch) {
