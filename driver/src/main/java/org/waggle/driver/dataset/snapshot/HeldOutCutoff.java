@@ -117,9 +117,10 @@ record HeldOutCutoff(Snapshot snapshot, DataOrigin trained) {
             Dataset<Double> hashes = shuffled.coalesce(1).persist(StorageLevel.DISK_ONLY());
             try {
                 long prompts = hashes.count();
-                return (snapshot.split().hasGroups() || snapshot.split().seen() != null
-                                ? prompts < 2
-                                : prompts * share < 1)
+                boolean needsOne =
+                        snapshot.split().hasGroups() || snapshot.split().seen() != null;
+                boolean areTooFew = needsOne ? prompts < 2 : prompts * share < 1;
+                return areTooFew
                         ? OptionalDouble.empty()
                         : OptionalDouble.of(above(hashes, (int) Math.min(Math.ceil(prompts * share), prompts - 1.0)));
             } finally {
