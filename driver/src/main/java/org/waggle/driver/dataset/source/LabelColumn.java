@@ -1,8 +1,6 @@
 package org.waggle.driver.dataset.source;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.google.common.base.Supplier;
-import com.google.common.base.Suppliers;
 import java.io.Serializable;
 import java.util.Iterator;
 import java.util.List;
@@ -108,11 +106,14 @@ public record LabelColumn(String path, @Nullable LabelType trained) implements S
         if (hasNames(ClassLabels.of(table.schema()))) {
             return new LabelType(DataTypes.StringType);
         }
-        Supplier<Found> found =
-                Suppliers.memoize(() -> found(table.select(labels.columns().toArray(Column[]::new)), labels.decoder()));
-        return trained != null && found.get().fit()
+        Optional<LabelType> known = trained == null ? declared(table.schema()) : Optional.empty();
+        if (known.isPresent()) {
+            return known.get();
+        }
+        Found found = found(table.select(labels.columns().toArray(Column[]::new)), labels.decoder());
+        return trained != null && found.fit()
                 ? trained
-                : declared(table.schema()).orElseGet(() -> checked(found.get().type()));
+                : declared(table.schema()).orElseGet(() -> checked(found.type()));
     }
 
     private boolean hasNames(ClassLabels classes) {
