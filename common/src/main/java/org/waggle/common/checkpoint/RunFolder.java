@@ -3,7 +3,6 @@ package org.waggle.common.checkpoint;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
@@ -22,13 +21,7 @@ import org.waggle.common.storage.Umask;
  *     trial of
  */
 public record RunFolder(Path root, Path owner) {
-    private static final String LEASE = "lease";
     private static final String DATA = "data";
-    private static final String CODE = "reward-code";
-    private static final String PATHS = "paths.json";
-    private static final String WARNINGS = "warnings.jsonl";
-    private static final String LOG = "console.log";
-    private static final String SCORED_TOKEN = "scored-token.txt";
 
     /** Creates the layout of a run that has its own data and code. */
     public RunFolder(Path root) {
@@ -36,8 +29,8 @@ public record RunFolder(Path root, Path owner) {
     }
 
     /**
-     * Creates the folder of a new run. An existing folder may contain only hidden files and startup files, such as the
-     * lease and data snapshots.
+     * Creates the folder of a new run. An existing folder may contain only hidden files, the lease, the logs and what
+     * an interrupted start has left, which is deleted.
      *
      * @throws RunException of kind {@link FailureKind#INPUT} if it contains anything else or is not writable
      */
@@ -45,11 +38,7 @@ public record RunFolder(Path root, Path owner) {
         RunFolder folder = new RunFolder(root);
         requireUnused(storage, root);
         try {
-            if (storage.list(root).stream().map(FileStatus::getPath).anyMatch(RunFolder::isForeign)) {
-                throw RunException.input(
-                        "Cannot start in %s: it is not empty (choose another %s)", root, Term.RUN_FOLDER.of());
-            }
-            probe(storage, folder);
+            new RunStart(storage, folder).begin();
         } catch (RunException e) {
             if (e.kind() == FailureKind.INPUT) {
                 throw e;
@@ -61,9 +50,12 @@ public record RunFolder(Path root, Path owner) {
 
     /** Undoes the creation of a run that has not begun to train, so that a new one can start in its folder. */
     public void withdraw(Storage storage) {
+        RunStart start = new RunStart(storage, this);
+        start.mark();
         // The recipe goes first, since it is what makes the folder a run.
         Stream.of(recipe(), redactedRecipe(), rawRecipe(), originalRecipe(), placement())
                 .forEach(storage::delete);
+        start.discard();
     }
 
     static RunException unwritable(Path root, RunException cause) {
@@ -135,6 +127,7 @@ public record RunFolder(Path root, Path owner) {
             storage.delete(redactedRecipe());
         }
         RecipeSecrets.store(storage, recipe(), yaml);
+        new RunStart(storage, this).end();
     }
 
     /** As {@link #readRecipe}, for readers that need no secrets. Any user who may read the run can call it. */
@@ -189,7 +182,7 @@ public record RunFolder(Path root, Path owner) {
 
     /** The run's warnings, with one JSON object each. */
     public Path warnings() {
-        return new Path(root, WARNINGS);
+        return new Path(root, "warnings.jsonl");
     }
 
     /** The evaluation before the first update, as one line like those of {@link #metrics}. */
@@ -229,7 +222,7 @@ public record RunFolder(Path root, Path owner) {
 
     /** The Python code of the run's reward functions. */
     public Path code() {
-        return new Path(owner, CODE);
+        return new Path(owner, "reward-code");
     }
 
     /** Writes a file in or below {@link #code()}. It is private, since code often captures keys. */
@@ -246,7 +239,7 @@ public record RunFolder(Path root, Path owner) {
 
     /** The record of how the recipe's relative paths resolved when the run started. */
     public Path paths() {
-        return new Path(owner, PATHS);
+        return new Path(owner, "paths.json");
     }
 
     /** Every sample, as a Parquet table partitioned by step. */
@@ -276,7 +269,7 @@ public record RunFolder(Path root, Path owner) {
 
     /** The folder of the {@link Lease}. */
     public Path lease() {
-        return new Path(root, LEASE);
+        return new Path(root, "lease");
     }
 
     /** The record of the peers' rollouts that the run used or rejected. */
@@ -291,7 +284,7 @@ public record RunFolder(Path root, Path owner) {
 
     /** The marker file of a run that trains reward models to score at the conversation's last token. */
     public Path scoredToken() {
-        return new Path(owner, SCORED_TOKEN);
+        return new Path(owner, "scored-token.txt");
     }
 
     /** The builds of Waggle that trained the run, each with its first step. */
@@ -301,7 +294,7 @@ public record RunFolder(Path root, Path owner) {
 
     /** What the run has printed. Only submitted runs and those of a server have it. */
     public Path log() {
-        return new Path(root, LOG);
+        return new Path(root, "console.log");
     }
 
     /** The parent of the folders of a tuned run's trials. */
@@ -322,25 +315,6 @@ public record RunFolder(Path root, Path owner) {
     /** The HTML report. */
     public Path report() {
         return new Path(root, "report.html");
-    }
-
-    private static boolean isForeign(Path path) {
-        return !path.getName().equals(LEASE)
-                && !path.getName().equals(DATA)
-                && !path.getName().equals(CODE)
-                && !path.getName().equals(PATHS)
-                && !path.getName().equals(WARNINGS)
-                && !path.getName().equals(LOG)
-                && !path.getName().equals(SCORED_TOKEN)
-                && !path.getName().startsWith(DATA + "-")
-                && !path.getName().startsWith(".");
-    }
-
-    private static void probe(Storage storage, RunFolder folder) {
-        storage.makeFolder(folder.root());
-        Path probe = new Path(folder.root(), ".writable");
-        storage.replace(probe, new byte[0]);
-        storage.delete(probe);
     }
 
     /** Returns the default folder for the weights that inference servers load. */

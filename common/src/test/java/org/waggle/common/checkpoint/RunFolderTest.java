@@ -10,6 +10,8 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
@@ -25,6 +27,7 @@ class RunFolderTest {
         RunFolder folder = RunFolder.create(storage, path("runs/a"));
 
         assertThat(folder.name()).isEqualTo("a");
+        new RunStart(storage, folder).discard();
         assertThat(local.resolve("runs/a")).isEmptyDirectory();
         assertThat(folder.metrics()).isEqualTo(path("runs/a/metrics.jsonl"));
     }
@@ -58,6 +61,66 @@ class RunFolderTest {
         assertThatThrownBy(() -> RunFolder.create(storage, path("a")))
                 .isInstanceOf(RunException.class)
                 .hasMessage("Cannot start in %s: it is not empty (choose another --run)", path("a"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "data/train.jsonl",
+                "data/manifest.json",
+                "data-v2/a.csv",
+                "data-raw.csv",
+                "reward-code/a.py",
+                "paths.json"
+            })
+    void aUsersFileWithTheNameOfALeftoverIsRefusedAndKept(String name) throws IOException {
+        // A start that failed cleanly must not leave its claim on the folder.
+        new RunStart(storage, RunFolder.create(storage, path("a"))).discard();
+        java.nio.file.Path own = written("a/" + name);
+
+        assertThatThrownBy(() -> RunFolder.create(storage, path("a")))
+                .hasMessage("Cannot start in %s: it is not empty (choose another --run)", path("a"));
+        new RunStart(storage, new RunFolder(path("a"))).discard();
+        assertThat(own).exists();
+    }
+
+    @Test
+    void whatAKilledStartLeftIsDeleted() throws IOException {
+        RunFolder.create(storage, path("a"));
+        written("a/data/_temporary/part");
+        written("a/data-phases/sft/manifest.json");
+
+        RunFolder.create(storage, path("a"));
+
+        assertThat(local.resolve("a/data")).doesNotExist();
+        assertThat(local.resolve("a/data-phases")).doesNotExist();
+    }
+
+    @Test
+    void aWithdrawnRunLeavesRoomForANewOne() throws IOException {
+        RunFolder folder = RunFolder.create(storage, path("a"));
+        written("a/data/manifest.json");
+        folder.writeRecipe(storage, "name: a");
+
+        folder.withdraw(storage);
+
+        assertThat(local.resolve("a")).isEmptyDirectory();
+    }
+
+    @Test
+    void theSnapshotOfAnEarlierServersOrderIsALeftover() throws IOException {
+        written("a/console.log");
+        written("a/data/manifest.json");
+        written("a/data/train-00000.parquet");
+
+        RunFolder.create(storage, path("a"));
+
+        assertThat(local.resolve("a/data")).doesNotExist();
+    }
+
+    private java.nio.file.Path written(String name) throws IOException {
+        Files.createDirectories(local.resolve(name).getParent());
+        return Files.writeString(local.resolve(name), "x");
     }
 
     @Test

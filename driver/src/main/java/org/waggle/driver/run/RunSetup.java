@@ -10,9 +10,9 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.checkpoint.RunStart;
 import org.waggle.common.recipe.Components;
 import org.waggle.common.recipe.EngineRecipe;
-import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Component;
 import org.waggle.common.storage.Storage;
@@ -98,8 +98,22 @@ public record RunSetup(
             new MemoryCheck(PlacedRun.on(spark, RunMemory.of(recipe, storage))).requireGpu();
         }
         RunFolder folder = RunFolder.create(storage, root);
+        try {
+            return fill(storage, folder, prepared, data, minProblems);
+        } finally {
+            if (!storage.exists(folder.recipe())) {
+                new RunStart(storage, folder).discard();
+            }
+        }
+    }
+
+    private Optional<Created> fill(
+            Storage storage,
+            RunFolder folder,
+            Recipe prepared,
+            ToLongBiFunction<Recipe, RunFolder> data,
+            int minProblems) {
         new RunResources(spark, folder).requireFolders(recipe);
-        deleteData(storage, folder);
         if (!new RunSetup(spark, prepared, writer, engine, replies, log)
                 .isMade(storage, folder, () -> data.applyAsLong(recipe, folder), minProblems)) {
             return Optional.empty();
@@ -108,9 +122,8 @@ public record RunSetup(
         if (longer.isPresent()) {
             // The data are read again, since each prompt must leave room for a completion.
             return new RunSetup(spark, longer.get(), writer, engine, LongReplies.IGNORED, log)
-                    .of(root, data, minProblems);
+                    .of(folder.root(), data, minProblems);
         }
-        storage.delete(folder.code());
         new StoredPaths(storage, folder).store(recipe);
         new StoredCode(storage, folder).store(recipe);
         ModelMigration.markNewRun(recipe, storage, folder);
@@ -127,31 +140,25 @@ public record RunSetup(
     }
 
     private boolean isMade(Storage storage, RunFolder folder, LongSupplier problems, int minProblems) {
-        try {
-            if (problems.getAsLong() < minProblems) {
-                deleteData(storage, folder);
-                return false;
-            }
-            Recipe opened = RunData.opened(spark, recipe, folder, log.progressOnly());
-            new ImagePlan(opened, storage).require();
-            HeldOutTargets.require(opened);
-            requireReferences(folder, opened);
-            List<Warning> warnings = new CodeCheck(spark, recipe, StoredCode.originals(recipe), true)
-                    .run(opened, recipe.phases().get(0).name());
-            warnings.forEach(warning -> LOG.warn(warning.line()));
-            RunWarnings.begin(storage, folder, warnings);
-            StrictWarnings.require(recipe.warnings(), RunWarnings.read(storage, folder));
-            List<Warning> ofPhases = new PhaseData(spark, folder, log).warnings(recipe);
-            StrictWarnings.require(
-                    recipe.warnings(),
-                    ofPhases.stream().map(warning -> RunWarning.at(0, warning)).toList());
-            RowCounts.of(spark, recipe, folder, Lengths.NONE, log);
-            room(storage, folder).require();
-            return true;
-        } catch (RuntimeException e) {
-            deleteData(storage, folder);
-            throw e;
+        if (problems.getAsLong() < minProblems) {
+            return false;
         }
+        Recipe opened = RunData.opened(spark, recipe, folder, log.progressOnly());
+        new ImagePlan(opened, storage).require();
+        HeldOutTargets.require(opened);
+        requireReferences(folder, opened);
+        List<Warning> warnings = new CodeCheck(spark, recipe, StoredCode.originals(recipe), true)
+                .run(opened, recipe.phases().get(0).name());
+        warnings.forEach(warning -> LOG.warn(warning.line()));
+        RunWarnings.begin(storage, folder, warnings);
+        StrictWarnings.require(recipe.warnings(), RunWarnings.read(storage, folder));
+        List<Warning> ofPhases = new PhaseData(spark, folder, log).warnings(recipe);
+        StrictWarnings.require(
+                recipe.warnings(),
+                ofPhases.stream().map(warning -> RunWarning.at(0, warning)).toList());
+        RowCounts.of(spark, recipe, folder, Lengths.NONE, log);
+        room(storage, folder).require();
+        return true;
     }
 
     private void requireReferences(RunFolder folder, Recipe opened) {
@@ -160,18 +167,5 @@ public record RunSetup(
             tables.bind(recipe);
             new ReferenceCheck(tables).requireAgreement(opened, log);
         }
-    }
-
-    /**
-     * Deletes the run folder's dataset snapshots. A later start would otherwise reuse them, even with a different
-     * recipe.
-     */
-    private void deleteData(Storage storage, RunFolder folder) {
-        storage.delete(folder.data());
-        storage.delete(folder.tables());
-        recipe.phases().stream()
-                .filter(PhaseRecipe::hasOwnTask)
-                .forEach(phase -> storage.delete(folder.dataOfPhase(phase.name())));
-        recipe.allNodes().keySet().forEach(node -> storage.delete(folder.data(node)));
     }
 }
