@@ -5,8 +5,9 @@ import os
 import sys
 import time
 from pathlib import Path
+from urllib.parse import urlencode
 
-NAMES = ("pid", "hang", "flood", "reject", "table", "outage", "ignore")
+NAMES = ("pid", "hang", "flood", "reject", "table", "outage", "ignore", "search")
 TOOLS = [{"name": name, "inputSchema": {"type": "object"}} for name in NAMES]
 
 
@@ -17,6 +18,9 @@ def call(tool):
         return {"error": {"code": -32602, "message": "bad arguments"}}
     if tool == "outage":
         return {"error": {"code": -32603, "message": "database is down"}}
+    if tool == "search":
+        text = f"404 for /find?{urlencode({'a': os.environ['SEARCH_KEY'], 'b': sys.argv[-1]})}"
+        return {"result": {"content": [{"type": "text", "text": text}], "isError": True}}
     if tool == "table":
         return {"result": {"content": [], "structuredContent": {"rowCount": 2}}}
     text = "x" * (1 << 24) if tool == "flood" else str(os.getpid())

@@ -1,5 +1,7 @@
 package org.waggle.common.failure;
 
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -23,10 +25,11 @@ public final class Secrets {
     private static final int SHORTEST_VALUE = 5;
 
     private static final Pattern NAME =
-            Pattern.compile("(?i)(?:.*[-_])?(?:headers|authorization|token|password|secret|credentials|key|apikey)");
+            Pattern.compile("(?i)(?:.*[-_])?headers|.*(?:authorization|token|password|secret|credentials|key)");
 
-    /** Names that only look secret: a tokenizer's special tokens, and the key of a prompt. */
-    private static final Pattern PUBLIC_NAME = Pattern.compile("(?i)(?:eos|bos|pad|unk)[-_]token|prompt[-_]key");
+    /** Names that only look secret: a tokenizer's special tokens, the key of a prompt, and ordinary words. */
+    private static final Pattern PUBLIC_NAME = Pattern.compile("(?i)(?:eos|bos|pad|unk)[-_]?token|prompt[-_]?key"
+            + "|(?:.*[-_])?(?:mon|don|tur|hoc|joc|whis|hot|turn|sub|sort|primary|foreign|answer)key");
 
     /**
      * Matches the credentials in a URL. Outside HTTP, a user name without a password is not a secret, as in
@@ -87,10 +90,14 @@ public final class Secrets {
         return redacted;
     }
 
-    /** Masks known secrets of five or more characters, for text from a server that may echo its request. */
+    /**
+     * Masks known secrets of five or more characters, also if percent-encoded, for text from a server that may echo its
+     * request.
+     */
     public static String mask(String text, Collection<String> secrets) {
         List<String> longestFirst = secrets.stream()
                 .filter(secret -> secret.length() >= SHORTEST_VALUE)
+                .flatMap(secret -> Stream.of(secret, URLEncoder.encode(secret, StandardCharsets.UTF_8)))
                 .sorted(Comparator.comparingInt(String::length).reversed())
                 .toList();
         String masked = text;

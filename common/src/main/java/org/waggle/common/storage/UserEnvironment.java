@@ -8,6 +8,8 @@ import java.util.Objects;
 import java.util.ServiceLoader;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.waggle.common.failure.Secrets;
 
 /**
  * The environment variables, the working folder and the umask of the user's program. A notebook changes them after its
@@ -60,6 +62,16 @@ public final class UserEnvironment {
         Map<String, String> all = new HashMap<>(variables);
         SOURCES.forEach(source -> all.putAll(source.variables()));
         return all;
+    }
+
+    /** Returns the values of the session's variables, and of those that are named like a secret. */
+    public List<String> secrets() {
+        return Stream.concat(
+                        SOURCES.stream().flatMap(source -> source.variables().values().stream()),
+                        variables.keySet().stream()
+                                .filter(Secrets::isSecretName)
+                                .map(variables::get))
+                .toList();
     }
 
     /** Returns whether the working folder is no longer the JVM's. */

@@ -17,6 +17,14 @@ class SecretsTest {
         assertThat(List.of("hf-token", "token", "api-key")).allMatch(Secrets::isSecretName);
     }
 
+    @Test
+    void aSecretsNameNeedsNoSeparator() {
+        assertThat(List.of("NGROK_AUTHTOKEN", "--accesskey", "PGPASSWORD", "clientsecret", "OPENAIKEY"))
+                .allMatch(Secrets::isSecretName);
+        assertThat(List.of("--max-tokens", "monkey", "--hotkey", "keyboard", "tokenizer"))
+                .noneMatch(Secrets::isSecretName);
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
             Cannot call https://bee:ho@ney@x.org/v1?key=honey: no connection | Cannot call https://x.org/v1: no connection

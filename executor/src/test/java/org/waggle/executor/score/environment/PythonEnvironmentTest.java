@@ -160,6 +160,16 @@ class PythonEnvironmentTest {
     }
 
     @Test
+    void aToolsExceptionShowsNoSecret() throws IOException {
+        Episode episode = counter(true, 60).open(PROBLEM, GROUP, 0);
+        run(episode, "os.environ.update(SEARCH_KEY='honey+comb=')");
+
+        assertThat(run(episode, "int('honey+comb= in /find?key=honey%2Bcomb%3D')"))
+                .contains("*** in /find?key=***")
+                .doesNotContain("honey");
+    }
+
+    @Test
     void episodesRunConcurrentlyWithTheirOwnRandomNumbersAndAGroupResetsAlike() throws IOException {
         Environment environment = counter(true, 60);
         ExecutorService pool = Background.pool("test", 4);

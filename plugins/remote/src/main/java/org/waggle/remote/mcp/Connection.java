@@ -13,6 +13,9 @@ sealed interface Connection extends AutoCloseable permits HttpConnection, StdioC
     /** Completes with the reason once the server is known to be unusable. */
     CompletableFuture<String> lost();
 
+    /** Masks the secrets that the server was given in a text from it. */
+    String redact(String text);
+
     /** Describes a failure of the transport, without secrets. */
     String describe(Throwable failure);
 

@@ -63,6 +63,11 @@ final class HttpConnection implements Connection {
     }
 
     @Override
+    public String redact(String text) {
+        return service.redact(text);
+    }
+
+    @Override
     public String describe(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof McpHttpClientTransportAuthorizationException refused) {

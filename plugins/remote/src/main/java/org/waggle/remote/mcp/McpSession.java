@@ -110,19 +110,18 @@ final class McpSession implements AutoCloseable {
         Mono<ToolResult> result = transport
                 .cancelledOnTimeout(request, client.callTool(request).timeout(timeout))
                 .map(ToolResult::of)
-                .doOnNext(returned -> requireNoServerFailure(action, returned))
+                .map(returned -> returned.isError() ? observed(action, returned.text()) : returned)
                 .onErrorResume(McpError.class, error -> rejected(action, error));
         return Background.await(bounded(action, result));
     }
 
-    private void requireNoServerFailure(String action, ToolResult result) {
-        if (result.isError()) {
-            settings.serverFailures()
-                    .reason(settings.service().redact(result.text()))
-                    .ifPresent(reason -> {
-                        throw failure(action, reason);
-                    });
-        }
+    /** Returns a tool's error without its secrets, unless it is a failure of the server. */
+    private ToolResult observed(String action, String error) {
+        String redacted = connection.redact(error);
+        settings.serverFailures().reason(redacted).ifPresent(reason -> {
+            throw failure(action, reason);
+        });
+        return new ToolResult(redacted, true);
     }
 
     /**

@@ -13,6 +13,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.waggle.common.failure.CommandSecrets;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.OneLine;
@@ -57,7 +58,8 @@ final class ServerProcess implements AutoCloseable {
 
     /** Starts the process, and passes each line of its output to {@code lines} on another thread. */
     ServerProcess(List<String> command, Consumer<String> lines) {
-        secrets = CommandSecrets.of(command);
+        secrets = Stream.concat(CommandSecrets.of(command).stream(), UserEnvironment.current().secrets().stream())
+                .toList();
         process = start(command);
         input = process.outputWriter(UTF_8);
         RUNNING.add(this);
@@ -103,9 +105,13 @@ final class ServerProcess implements AutoCloseable {
         return lost;
     }
 
+    /** Masks the secrets among the process's arguments and variables in a text that it wrote. */
+    String redact(String text) {
+        return Secrets.mask(text, secrets);
+    }
+
     private String exitReason() {
-        String last =
-                OneLine.of(Secrets.mask(String.valueOf(errors.get()), secrets).strip());
+        String last = OneLine.of(redact(String.valueOf(errors.get())).strip());
         return "it exited with code " + process.exitValue() + (last.isEmpty() ? "" : "; standard error: " + last);
     }
 

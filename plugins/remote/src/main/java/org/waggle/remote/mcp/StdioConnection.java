@@ -85,8 +85,13 @@ final class StdioConnection implements Connection, McpClientTransport {
     }
 
     @Override
+    public String redact(String text) {
+        return process.redact(text);
+    }
+
+    @Override
     public String describe(Throwable failure) {
-        return "%.400s".formatted(OneLine.ofRoot(failure));
+        return "%.400s".formatted(redact(OneLine.ofRoot(failure)));
     }
 
     @Override

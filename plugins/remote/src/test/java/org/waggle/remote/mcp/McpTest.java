@@ -10,6 +10,7 @@ import static org.waggle.remote.mcp.McpOnServer.process;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
@@ -24,6 +25,7 @@ import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Episode;
+import org.waggle.common.storage.UserEnvironment;
 import org.waggle.executor.ShortLimit;
 import org.waggle.remote.PythonServer;
 import org.waggle.remote.ServerFailures;
@@ -140,6 +142,19 @@ class McpTest {
         assertThatThrownBy(() -> open(stdio(command, 60)))
                 .hasMessageNotContaining("honey")
                 .hasMessageEndingWith("standard error: bad ***");
+    }
+
+    @Test
+    void aToolsErrorShowsNoSecretVariableOrArgument() {
+        Map<String, String> variables = new HashMap<>(System.getenv());
+        variables.put("SEARCH_KEY", "honey+comb=");
+        UserEnvironment.use(variables, "");
+        try (Episode episode = open(stdio(PythonServer.command("bare_mcp_server.py", "--accesskey", "nectar"), 60))) {
+            assertThat(call(episode, "search", "{}"))
+                    .isEqualTo(Observation.error("search", "Error: 404 for /find?a=***&b=***"));
+        } finally {
+            UserEnvironment.use(System.getenv(), "");
+        }
     }
 
     /** Starts a server that ignores its input, and waits. */

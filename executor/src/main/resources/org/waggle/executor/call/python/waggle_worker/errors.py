@@ -8,6 +8,7 @@ import sys
 import traceback
 from types import FrameType
 from typing import Any
+from urllib.parse import quote_plus
 
 from waggle_worker.spark_files import is_not_added
 
@@ -32,7 +33,8 @@ def masked(text: str) -> str:
     """Hides the values of the session's variables and of secret ones, since client libraries quote keys in their exceptions."""
     of_session = os.environ.get("WAGGLE_SESSION_VARIABLES", "").split()
     values = (value for name, value in os.environ.items() if name in of_session or SECRET_NAME.search(name))
-    secrets = (value for value in values if len(value) >= SHORTEST_SECRET)
+    # An HTTP client quotes its URL, in which a key is percent-encoded.
+    secrets = (form for value in values if len(value) >= SHORTEST_SECRET for form in (value, quote_plus(os.fsencode(value))))
     for secret in sorted(secrets, key=len, reverse=True):
         text = text.replace(secret, "***")
     return text

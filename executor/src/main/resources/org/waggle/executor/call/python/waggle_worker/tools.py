@@ -9,7 +9,7 @@ import sys
 from collections.abc import Callable
 from typing import Any
 
-from waggle_worker.errors import UsageError
+from waggle_worker.errors import UsageError, masked
 from waggle_worker.results import as_json
 from waggle_worker.threads import Abandoned, EpisodeThread
 
@@ -66,7 +66,7 @@ class Tools:
         if failure is not None:
             if self.settings["threads"] and str(failure).startswith(WRONG_THREAD):
                 raise UsageError(f"{failure} (set the environment's key threads to false)") from None
-            value = {"error": str(failure) if isinstance(failure, Exception) else repr(failure)}
+            value = {"error": masked(str(failure) if isinstance(failure, Exception) else repr(failure))}
         text = text_of(value)
         try:
             text = str(value) if text is None else text
