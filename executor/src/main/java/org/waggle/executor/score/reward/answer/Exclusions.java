@@ -31,9 +31,19 @@ public final class Exclusions {
             Pattern.compile("(?i)(?:%s|\\b(?:it|answer|result)(?: is|['’]s| must be|:) %s%s)%s"
                     .formatted(DENIAL, ADVERB, LOOSE, OPENING));
 
+    private static final String CLOSING = "(?i)^(?:[$*}%]|\\\\\\))* ";
+    private static final String ENDING = "[ *}]*(?:[.!\\n]|$)";
     private static final Pattern AFTER = Pattern.compile(
-            "(?i)^[$*}]* (?:or (?:more|less|fewer|greater|higher|lower|above|below)\\s*(?:[.!]|$)"
+            CLOSING + "(?:or (?:more|less)" + ENDING
                     + "|is (?:wrong|incorrect|too (?:high|low|large|small))|(?:is not|isn['’]t|can(?:not|['’]t) be) (?:correct|right|the answer))");
+
+    /**
+     * Matches a bound after a number that counts as {@code at least} before it would, but not {@code or more simply}.
+     */
+    private static final Pattern TRAILING = Pattern.compile(CLOSING
+            + "(?:or (?:more|less)(?:[^a-z ]| [^a-z]| [a-z]*[a-xz]\\b)|(?:at (?:least|most)|and (?:above|below|up|over|under))"
+            + ENDING
+            + ")");
 
     /** Characters read on each side of a number. */
     private static final int CONTEXT = 40;
@@ -53,9 +63,14 @@ public final class Exclusions {
     }
 
     private static boolean surrounds(Pattern before, String text, int start, int end) {
-        return before.matcher(text.substring(Math.max(0, start - CONTEXT), start))
-                        .find()
-                || AFTER.matcher(text.substring(end, Math.min(text.length(), end + CONTEXT)))
-                        .lookingAt();
+        String preceding = text.substring(Math.max(0, start - CONTEXT), start);
+        String following = text.substring(end, Math.min(text.length(), end + CONTEXT));
+        return before.matcher(preceding).find()
+                || AFTER.matcher(following).lookingAt()
+                || (TRAILING.matcher(following).lookingAt()
+                        && before.matcher(preceding
+                                        .replaceFirst(OPENING, " at least ")
+                                        .stripLeading())
+                                .find());
     }
 }

@@ -23,6 +23,9 @@ final class Translation {
     /** The unit of the first of two values, which is dropped, since the rules know only English units. */
     private static final String UNIT = "(?: ?[\\p{L}\\p{M}]{1,12}?)??,? ?";
 
+    /** The unit between a number and its bound. Japanese particles and commas end the phrase instead. */
+    private static final String COUNTED = "(?: ?[\\p{L}\\p{M}&&[^\\p{IsHiragana}]]{1,12}?|つ)?? ?";
+
     private static final List<Rule> RULES = List.of(
             new Rule("\\[?" + inAnyCase("answer") + LINKS + BEFORE_VALUE, " answer is "),
             new Rule(any("choice") + LINKS + BEFORE_LETTER, " answer is "),
@@ -30,7 +33,11 @@ final class Translation {
             new Rule(AFTER_VALUE + UNIT + any("and") + " ?" + BEFORE_VALUE, " and "),
             new Rule("\\\\text\\{ ?(?:" + any("or") + "|" + any("and") + ") ?}", ","),
             new Rule(any("not") + " ?" + BEFORE_VALUE, " is not "),
-            new Rule(any("bound") + " ?" + BEFORE_VALUE, " less than "),
+            // These two keep their words, or a bound would equal a ground truth that is the opposite bound.
+            new Rule(any("bound") + " ?" + BEFORE_VALUE, " $0 less than "),
+            new Rule("(?<=[0-9][$%*)\\\\]{0,3})" + COUNTED + any("beyond"), " is wrong $0"),
+            new Rule(afterNumber("least"), " or more"),
+            new Rule(afterNumber("most"), " or less"),
             new Rule(AFTER_VALUE + " ?" + any("wrong"), " is wrong "),
             // A change of script ends a word.
             new Rule("(?<=%1$s)(?=[-(\\w$\\\\])|(?<=[\\w$)%%])(?=%1$s)".formatted(Characters.FOREIGN), " "));
@@ -42,6 +49,12 @@ final class Translation {
     }
 
     private Translation() {}
+
+    /** Matches a bound with the verb that follows it, so that a sentence which ends there does so in English too. */
+    private static String afterNumber(String role) {
+        String bound = COUNTED + "(?!" + any("unit") + ")" + inAnyCase(role);
+        return "(?<=[0-9][}$%%*)\\\\]{0,4})(?:%1$s| ?\\\\text\\{%1$s ?})(?: ?%2$s)?".formatted(bound, any("link"));
+    }
 
     /** Translates a result of {@link Characters#inAscii}. */
     static String inEnglish(String text) {

@@ -110,6 +110,46 @@ class OtherLanguagesTest {
         assertThat(score(MATH, truth, text)).isZero();
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '~', quoteCharacter = '"', textBlock = """
+            0 ~ 12以上
+            0 ~ 答えは12以上です。
+            0 ~ 合計は12個以下です。
+            0 ~ 答えは $12$ 未満です。
+            0 ~ りんごは12個より多いです。
+            0 ~ \\boxed{12\\text{以上}}
+            0 ~ 答案是12以上。
+            0 ~ 정답은 12 이상입니다.
+            0 ~ 사과는 12개보다 많습니다.
+            0 ~ Cevap 12'den fazladır.
+            0 ~ Cevap 12 veya daha fazla.
+            0 ~ उत्तर 12 से अधिक है।
+            0 ~ कुल 12 या उससे कम है।
+            0 ~ উত্তর ১২-এর বেশি।
+            0 ~ సమాధానం 12 కంటే ఎక్కువ.
+            0 ~ Die Antwort ist 12 oder mehr.
+            0 ~ The answer is 12 or more apples.
+            1 ~ バスは12台以上必要です。
+            1 ~ 10以上なので、答えは12です。
+            1 ~ 答えは12です。以上です。
+            1 ~ 答えは12個で姉より多いです。
+            1 ~ 答案是12，以下是步骤。
+            1 ~ 答案是 12 以上是我的解答
+            1 ~ राम के पास श्याम से 12 अधिक हैं।
+            1 ~ xは\\boxed{12}より大きい。
+            """)
+    void aBoundAfterANumberCountsAsOneBeforeIt(double expected, String text) {
+        assertThat(score(MATH, "12", text)).isEqualTo(expected);
+        assertThat(score(NUMERIC, "12", text)).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"12以上, 12以下", "12未満, 12より大きい", "大于12, 小于12"})
+    void aGroundTruthThatIsABoundMatchesItselfButNotItsOpposite(String truth, String opposite) {
+        assertThat(score(MATH, truth, truth)).isOne();
+        assertThat(score(MATH, truth, opposite)).isZero();
+    }
+
     @Test
     void numericCreditsNoNumberThatIsDeniedOrOneOfTwo() {
         for (String text : List.of(
