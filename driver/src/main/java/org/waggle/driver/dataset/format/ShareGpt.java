@@ -12,9 +12,10 @@ import org.waggle.executor.prompt.task.RowTask;
 
 /** ShareGPT: conversations whose messages have {@code value}, and name the speaker in {@code from} or {@code role}. */
 record ShareGpt() implements DatasetFormat {
+    static final Pattern ASSISTANT = Pattern.compile("(?i)(chat)?gpt|assistant|bing|bard|bot|model");
+
     /** Matches the names of the user, as group 1, and of the assistant. */
-    static final Pattern SPEAKER =
-            Pattern.compile("(?i)(human|user)|(chat)?gpt|assistant|bing|bard|bot|model|function_call");
+    static final Pattern SPEAKER = Pattern.compile("(?i)(human|user)|function_call|" + ASSISTANT);
 
     private static final String FROM = "from";
     private static final String VALUE = "value";

@@ -5,8 +5,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.waggle.common.storage.CellJson;
 import org.waggle.common.storage.Json;
@@ -20,8 +18,6 @@ public final class ThinkingParts {
     private static final String TYPE = "type";
     private static final String THINKING = "thinking";
     private static final String REASONING = "reasoning_content";
-    private static final Predicate<String> ASSISTANT =
-            Pattern.compile("(?i)assistant|(chat)?gpt|bot|model").asMatchPredicate();
 
     private ThinkingParts() {}
 
@@ -31,7 +27,7 @@ public final class ThinkingParts {
         String key = value.hasNonNull(RowMessages.CONTENT) ? RowMessages.CONTENT : "value";
         // Spark reads the list as JSON text if other messages have a string.
         if (value instanceof ObjectNode message
-                && ASSISTANT.test(message.path(speaker).asText())
+                && ShareGpt.ASSISTANT.matcher(message.path(speaker).asText()).matches()
                 && CellJson.parsed(message.path(key)) instanceof ArrayNode parts
                 && Json.elements(parts).anyMatch(ThinkingParts::isThinking)) {
             ArrayNode rest = message.putArray(key);
