@@ -152,7 +152,7 @@ record AnswerChoices(List<String> texts, List<String> labels) {
         return texts.indexOf(RowValues.shown(choice).strip());
     }
 
-    /** Without labels, an answer such as "3" or "A" may name a position, or be the text of another choice. */
+    /** An answer such as "3" or "A" may name a position, or be the text of another choice. */
     private int unambiguousIndex(RoleValues row, String key) throws BadRow {
         int index = index(row, key);
         boolean isOtherText = texts.contains(key)
@@ -160,14 +160,23 @@ record AnswerChoices(List<String> texts, List<String> labels) {
                 && index < texts.size()
                 && !texts.get(index).equals(key);
         if (isOtherText
-                && labels.isEmpty()
+                && !labelsDecide(key)
                 && row.value(RowTask.ANSWER).isTextual()
                 && row.settings().hasDetectedColumns()) {
             throw new BadRow(
-                    "column '%s' is %s, the position of one choice and the text of another (store positions as integers)",
-                    row.column(RowTask.ANSWER), key);
+                    "column '%s' is %s, the position of one choice and the text of another (store positions as integers, or give that column the role %s too)",
+                    row.column(RowTask.ANSWER), key, BY_TEXT);
         }
         return index;
+    }
+
+    /** Labels say nothing about a letter if they are numbers, or if the choices are just those labels again. */
+    private boolean labelsDecide(String key) {
+        if (!key.matches("[A-Za-z]")) {
+            return !labels.isEmpty();
+        }
+        return labels.contains(key.toLowerCase(Locale.ROOT))
+                && !texts.stream().allMatch(text -> labels.contains(text.toLowerCase(Locale.ROOT)));
     }
 
     private int index(RoleValues row, String key) throws BadRow {

@@ -75,7 +75,7 @@ record MultipleChoice() implements DatasetFormat {
                 roles.columns().put(AnswerChoices.NUMBERED_FROM + first, answer);
             }
         }
-        if (list == null && !choices.containsValue(answer) && roles.schema().exceedsLabels(answer, count)) {
+        if (count > 1 && !choices.containsValue(answer) && roles.schema().exceedsLabels(answer, count)) {
             roles.columns().put(AnswerChoices.BY_TEXT, answer);
         }
         // Otherwise a class label counts from 0, and columns such as option1 from 1.

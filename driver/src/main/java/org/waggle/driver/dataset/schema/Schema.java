@@ -44,6 +44,7 @@ public final class Schema implements Serializable {
     private static final Pattern NUMBER =
             Pattern.compile("-?(0|[1-9][0-9]{0,19})(\\.[0-9]{1,30})?([eE][-+]?[0-9]{1,3})?");
     private static final Pattern INDEX = Pattern.compile("[0-9]{1,2}");
+    private static final Pattern ONE_LETTER = Pattern.compile("[A-Za-z]");
     /** A choice's letter may have brackets, as in (A). */
     private static final int LETTER_LENGTH = 3;
 
@@ -182,7 +183,9 @@ public final class Schema implements Serializable {
         int index = INDEX.matcher(value).matches()
                 ? Integer.parseInt(value)
                 : value.strip().length() <= LETTER_LENGTH ? LETTER : WORD;
-        indices.merge(column, new Range(index, index), Range::and);
+        // A letter counts as far as its place in the alphabet.
+        int place = ONE_LETTER.matcher(value).matches() ? Character.toUpperCase(value.charAt(0)) - 'A' + 1 : index;
+        indices.merge(column, new Range(index, place), Range::and);
     }
 
     /** Whether a top-level column holds only integers, with exactly this minimum and maximum, both in [0, 99]. */
@@ -190,7 +193,7 @@ public final class Schema implements Serializable {
         return new Range(min, max).equals(indices.get(column));
     }
 
-    /** Whether a top-level column has a value that is neither a letter nor the number of one of so many choices. */
+    /** Whether a top-level column has a value that is neither the letter nor the number of one of so many choices. */
     public boolean exceedsLabels(String column, int choices) {
         Range range = indices.get(column);
         return range != null && (range.min() == WORD || range.max() > choices);
