@@ -1,8 +1,10 @@
 package org.waggle.driver.run.input;
 
 import org.apache.hadoop.fs.Path;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.waggle.common.checkpoint.CheckpointStore;
+import org.waggle.common.checkpoint.Lease;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.checkpoint.SeriesFolder;
 import org.waggle.common.failure.RunException;
@@ -25,28 +27,58 @@ import org.waggle.executor.model.peft.AdapterConfig;
  * @param folder the run that names them, which need not exist yet
  */
 public record NamedCheckpoints(Storage storage, RunFolder folder) {
-    /** Marks each checkpoint that holds a model of the recipe, or of its rewards, to be kept. */
+    private static final Logger LOG = LoggerFactory.getLogger(NamedCheckpoints.class);
+
+    /**
+     * Marks each checkpoint that holds a model of the recipe, or of its rewards, to be kept.
+     *
+     * @throws RunException if the run has not begun, and a checkpoint that is due to be pruned cannot be marked
+     */
     public void keep(Recipe recipe) {
         if (folder.isTrial()) {
             return;
         }
-        Resources.of(recipe, Resource.Kind.MODEL).stream()
-                .filter(declared -> !ClusterResources.namesModelOf(recipe, declared))
-                .forEach(this::keep);
+        for (Declared declared : Resources.of(recipe, Resource.Kind.MODEL)) {
+            if (!ClusterResources.namesModelOf(recipe, declared)
+                    && !isMadeSafe(declared)
+                    && !storage.exists(folder.metrics())) {
+                throw RunException.input(
+                        "Cannot use %s as a model: its run or series may delete it, and it cannot be marked to be kept"
+                                + " (export it and name the export, or have its owner create an empty file named keep"
+                                + " in its checkpoint's folder)",
+                        declared.value());
+            }
+        }
     }
 
-    private void keep(Declared declared) {
+    private boolean isMadeSafe(Declared declared) {
         try {
-            ModelSource.existing(storage, declared.value())
-                    .ifPresent(model -> new ModelFolder(storage, model)
+            return ModelSource.existing(storage, declared.value())
+                    .flatMap(model -> new ModelFolder(storage, model)
                             .run()
                             .filter(run -> isBase(declared, model) || !isBetweenSeries(run))
-                            .ifPresent(run -> CheckpointStore.stepOf(model.getParent())
-                                    .ifPresent(new CheckpointStore(storage, run.checkpoints())::keep)));
+                            .map(run -> isMarked(run, model) || !isPruning(run, isBase(declared, model))))
+                    .orElse(true);
         } catch (RunException e) {
-            // A model that this user may only read can still be trained from.
-            LoggerFactory.getLogger(NamedCheckpoints.class).debug("Cannot keep {}", declared.value(), e);
+            // This user may be allowed to read the model, but not the rest of its run.
+            LOG.debug("Cannot read the run of {}", declared.value(), e);
+            return true;
         }
+    }
+
+    private boolean isMarked(RunFolder run, Path model) {
+        try {
+            CheckpointStore.stepOf(model.getParent()).ifPresent(new CheckpointStore(storage, run.checkpoints())::keep);
+            return true;
+        } catch (RunException e) {
+            LOG.debug("Cannot keep {}", model, e);
+            return false;
+        }
+    }
+
+    /** A run that has ended prunes nothing, so it can be trained from by a user who may only read it. */
+    private boolean isPruning(RunFolder run, boolean isNeededForever) {
+        return Lease.isHeld(storage, run.lease()) || (isNeededForever && SeriesFolder.isOfSeries(storage, run));
     }
 
     private boolean isBase(Declared declared, Path model) {
