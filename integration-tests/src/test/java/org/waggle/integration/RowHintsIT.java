@@ -295,7 +295,14 @@ class RowHintsIT {
     void argumentsThatATableMayHaveMergedAreReported() throws IOException {
         String call = "'content':'','tool_calls':[{'function':{'name':'f','arguments':{'b':1,'a':2,'c':null}}}]";
         String task = file("a.jsonl", CHAT.replace("'content':'No'", call));
-        assertThat(shown(task, "sft")).contains("{\"b\": 1, \"a\": 2}").doesNotContain("null arguments");
+        assertThat(shown(task, "sft")).contains("{\"b\": 1, \"a\": 2, \"c\": null}");
+        String filled =
+                CHAT.replace("'content':'No'", call).replace("'role':'user'", "'role':'user','tool_calls':null");
+        assertThat(shown(file("b.jsonl", filled), "sft"))
+                .contains("{\"b\": 1, \"a\": 2}")
+                .doesNotContain("null arguments");
+        String apart = "{'prompt':[" + USER + "],'completion':[{'role':'assistant'," + call + "}]}";
+        assertThat(shown(file("c.jsonl", apart), "sft")).contains("such as 'c', which may be meant or filled in");
         assertThat(shown(task, "sft", "task.preprocessing=trl"))
                 .contains("hint: tool calls are trained with null arguments, such as 'c'");
         SharedSpark.session().read().json(folder.resolve("a.jsonl").toString()).createOrReplaceGlobalTempView("merged");

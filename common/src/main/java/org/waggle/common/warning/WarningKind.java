@@ -54,7 +54,7 @@ public enum WarningKind {
     FINAL_ASSISTANT_TURN(
             "An RL prompt ends in an assistant message, which is left out. To continue it instead, set the template variable `continue_final_message`."),
     NULL_TOOL_ARGUMENTS(
-            "Tool calls are trained with null arguments, which Arrow may have filled in from other rows. Outside `waggle.trl`, they are dropped unless the tool's schema allows or requires them. Remove those that are not meant."),
+            "Tool calls are trained with null arguments, which Arrow may have filled in from other rows. Outside `waggle.trl`, they are kept only if the tool's schema allows or requires them, or if the row shows that nothing was filled in. Remove those that are not meant."),
     STRUCT_TOOL_ARGUMENTS(
             "A table stores the arguments of all tool calls as one struct, which fixes their order. Their types follow the row's tools, or without those the struct. Store the arguments as JSON text."),
     INVALID_ROWS_TRAINED(

@@ -29,4 +29,29 @@ class MergedArgumentsTest {
 
         assertThat(chat.at("/messages/0/tool_calls/0/arguments/id")).hasToString(trained);
     }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        {"properties": {"a": {"type": "integer"}}}               | false | {"a":2.0,"b":null}   | {"a":2}
+        {"anyOf": [{"$ref": "#/$defs/row"}, {"type": "null"}]}   | false | {"a":2.0,"b":null}   | {"a":2}
+        {"type": "array", "items": {"$ref": "#/$defs/row"}}      | false | [{"a":"2","b":null}] | [{"a":2}]
+        {"properties": {"a": {"type": ["string", "null"]}}}      | true  | {"a":null}           | {"a":null}
+        {"properties": {"a": {"type": "string", "nullable": false}}} | false | {"a":null}       | {}
+        {"type": "object"}                                       | false | {"a":null}           | {"a":null}
+        {"type": "object"}                                       | true  | {"a":null}           | {}
+        """)
+    void nestedValuesFollowTheirSchemaOrElseTheSignsOfFilling(
+            String schema, boolean isFilled, String stored, String trained) throws IOException {
+        ObjectNode chat =
+                (ObjectNode) Json.parse("""
+            {"tools": [{"name": "find", "parameters": {"properties": {"filter": %s},
+                        "$defs": {"row": {"properties": {"a": {"type": "integer"}, "b": {"type": "string"}}}}}}],
+             "messages": [{"role": "user"%s},
+                          {"role": "assistant", "tool_calls": [{"name": "find", "arguments": {"filter": %s}}]}]}
+            """.formatted(schema, isFilled ? ", \"tool_calls\": null" : "", stored));
+
+        MergedArguments.separate(chat);
+
+        assertThat(chat.at("/messages/1/tool_calls/0/arguments/filter")).hasToString(trained);
+    }
 }

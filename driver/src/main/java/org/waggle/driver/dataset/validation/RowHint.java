@@ -38,6 +38,10 @@ enum RowHint {
             WarningKind.NULL_TOOL_ARGUMENTS,
             "tool calls are trained with null arguments, such as '%s' (if Arrow filled them in from other rows,"
                     + " remove them, or give the column the feature Json())"),
+    UNEXPLAINED_NULL(
+            WarningKind.AMBIGUOUS_COLUMN,
+            "tool calls have null arguments, such as '%s', which may be meant or filled in from other rows (add the"
+                    + " column tools, store the arguments as JSON text, or remove the nulls)"),
     STRUCT_ARGUMENTS(
             WarningKind.STRUCT_TOOL_ARGUMENTS,
             "tool call arguments are a struct, so all calls have the key order of the table's"

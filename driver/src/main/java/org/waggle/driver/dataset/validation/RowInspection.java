@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
+import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.storage.CellJson;
@@ -164,12 +165,26 @@ record RowInspection(RowTask settings, RequiredColumns required, ModelSpec model
                 .forEach(arguments -> {
                     if (arguments.properties().stream()
                             .anyMatch(argument -> argument.getValue().isNull())) {
-                        prompts.nullArgument(problem).ifPresent(name -> found.putIfAbsent(RowHint.NULL_ARGUMENT, name));
+                        prompts.nullArgument(problem).ifPresent(name -> found.putIfAbsent(ofNull(problem), name));
                     }
                     if (hasStructArguments && arguments.size() > 1) {
                         found.putIfAbsent(RowHint.STRUCT_ARGUMENTS, "%.80s".formatted(arguments));
                     }
                 });
+    }
+
+    /**
+     * A null is known to be meant by a schema, or by the user's messages in the same list, which Arrow would fill too.
+     */
+    private RowHint ofNull(Problem problem) {
+        boolean isKnown = settings.columns().containsKey(RowTask.MESSAGES)
+                && !settings.columns().containsKey(RowTask.COMPLETION)
+                && !settings.columns().containsKey(RowTask.CHOSEN);
+        return isKnown
+                        || problem.extra().containsKey(ReservedExtra.UNESCAPED)
+                        || Chats.tree(Chats.of(problem)).has(Chats.TOOLS)
+                ? RowHint.NULL_ARGUMENT
+                : RowHint.UNEXPLAINED_NULL;
     }
 
     private Stream<String> trainedTexts(Problem problem) {

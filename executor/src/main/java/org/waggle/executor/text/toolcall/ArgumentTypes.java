@@ -9,12 +9,9 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.math.BigDecimal;
 import java.math.BigInteger;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.waggle.common.data.ToolCall;
@@ -54,77 +51,48 @@ public record ArgumentTypes(JsonNode tools) {
     }
 
     /**
-     * Restores, in place, the types of arguments that a table has widened to fit other calls: numbers that became
-     * strings, and integers that became fractions.
+     * Returns a value with the type that it had before a table widened it to fit other calls: a number that became a
+     * string, or an integer that became a fraction.
      */
-    public void restore(String tool, ObjectNode arguments) {
-        JsonNode root = schema(tool);
-        arguments.properties().forEach(argument -> {
-            JsonNode value = argument.getValue();
-            List<String> types = types(root.path("properties").path(argument.getKey()), root, new HashSet<>());
-            if (value.isTextual() && !types.contains("string")) {
-                argument.setValue(converted(value, types));
-            } else if (value.isFloatingPointNumber() && types.contains("integer") && !types.contains("number")) {
-                as("integer", value.asText()).ifPresent(argument::setValue);
-            }
-        });
+    public static JsonNode narrowed(JsonNode value, ValueSchema schema) {
+        List<String> types = schema.types();
+        if (value.isTextual() && !types.contains("string")) {
+            return converted(value, types);
+        }
+        return value.isFloatingPointNumber() && types.contains("integer") && !types.contains("number")
+                ? as("integer", value.asText()).orElse(value)
+                : value;
     }
 
     /** Returns the schemas of a tool's parameters by name; a missing node for an unknown tool. */
     public JsonNode parameters(String tool) {
-        return schema(tool).path("properties");
+        return schema(tool).node().path("properties");
     }
 
-    private JsonNode schema(String tool) {
-        return Json.elements(tools)
+    /** Returns the schema of a tool's arguments, which says nothing for an unknown tool. */
+    public ValueSchema schema(String tool) {
+        JsonNode root = Json.elements(tools)
                 .map(Chats::function)
                 .filter(function -> function.path("name").asText().equals(tool))
                 .findFirst()
                 .orElse(tools.path(""))
                 .path("parameters");
+        return new ValueSchema(root, root);
     }
 
     private ToolCall converted(ToolCall call, boolean isQuoted) {
-        JsonNode root = schema(call.name());
-        JsonNode parameters = root.path("properties");
-        if (parameters.isEmpty() || !(JsonCalls.parse(call.arguments()).orElse(null) instanceof ObjectNode arguments)) {
+        ValueSchema schema = schema(call.name());
+        if (parameters(call.name()).isEmpty()
+                || !(JsonCalls.parse(call.arguments()).orElse(null) instanceof ObjectNode arguments)) {
             return call;
         }
         arguments.properties().forEach(argument -> {
-            List<String> types = types(parameters.path(argument.getKey()), root, new HashSet<>());
+            List<String> types = schema.property(argument.getKey()).types();
             if (!(isQuoted && types.contains("string"))) {
                 argument.setValue(converted(argument.getValue(), types));
             }
         });
         return new ToolCall(call.name(), JsonCalls.written(arguments), call.error());
-    }
-
-    /**
-     * Returns the JSON types that a schema allows. Each reference into the tool's root schema is followed only once,
-     * because references may form a cycle.
-     */
-    private static List<String> types(JsonNode schema, JsonNode root, Set<String> followed) {
-        List<String> types = new ArrayList<>();
-        JsonNode declared = schema.path("type");
-        (declared.isArray() ? declared : List.of(declared)).forEach(type -> types.add(type.asText()));
-        for (String key : List.of("anyOf", "oneOf", "allOf")) {
-            schema.path(key).forEach(part -> types.addAll(types(part, root, followed)));
-        }
-        String reference = schema.path("$ref").asText();
-        if (reference.startsWith("#/") && followed.add(reference)) {
-            types.addAll(types(root.at(reference.substring(1)), root, followed));
-        }
-        if (declared.isMissingNode()) {
-            (schema.has("const") ? List.of(schema.get("const")) : schema.path("enum"))
-                    .forEach(value -> types.add(
-                            value.isIntegralNumber()
-                                    ? "integer"
-                                    : value.getNodeType().name().toLowerCase(Locale.ROOT)));
-        }
-        if (schema.path("nullable").asBoolean()) {
-            types.add("null");
-        }
-        return types;
     }
 
     private static JsonNode converted(JsonNode value, List<String> types) {
