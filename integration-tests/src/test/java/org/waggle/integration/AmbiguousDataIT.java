@@ -286,6 +286,21 @@ class AmbiguousDataIT {
     }
 
     @Test
+    void anAttributeNamedSystemDoesNotReplaceTheTrainedSystemMessage() throws IOException {
+        Dataset<Row> table = SharedSpark.session().sql("SELECT 'It is down.' question, 'SAP' system");
+        PolicyModel model = trainedOn(Map.of("prompt", "question"));
+        assertThat(model.transform(table).columns()).contains("system");
+
+        String source = model.getOrDefault(model.getParam("source")).toString();
+        Files.writeString(Path.of(source, "waggle_prompts.yaml"), "prompts: {type: chat, system: Classify.}");
+        PolicyModel instructed = new PolicyModel().setSource(source);
+
+        assertThatThrownBy(() -> instructed.transform(table))
+                .hasMessageContaining("whether column system replaces the model's system message");
+        assertThat(instructed.transform(table.drop("system")).columns()).contains("question");
+    }
+
+    @Test
     void anEvaluationStopsWhereARunWould() throws IOException {
         rows(
                 "a.jsonl",

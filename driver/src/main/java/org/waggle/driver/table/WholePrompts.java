@@ -50,6 +50,7 @@ record WholePrompts(TableInputs inputs, TableColumns table, InferenceModel model
      */
     void require(Dataset<Row> rows, Predicate<String> isReadElsewhere) {
         requireTrainedParts();
+        requireOwnSystemMessage();
         boolean isInferred = !inputs.isNamed()
                 && TableRoles.prompt(model.columns()).filter(table::has).isEmpty();
         checkImages(isInferred);
@@ -76,10 +77,7 @@ record WholePrompts(TableInputs inputs, TableColumns table, InferenceModel model
                 .isPresent();
         boolean needsTexts = isUsual && isText && !isBareInstruction();
         boolean needsImages = (isUsual || isText) && TableInputs.readsImages(model);
-        boolean needsSystem = isUsual
-                && isText
-                && !(model.spec().prompts() instanceof PromptRecipe.Chat chat
-                        && !chat.system().isEmpty());
+        boolean needsSystem = isUsual && isText && !hasSystemMessage();
         Stream<String> parts = model.columns().entrySet().stream()
                 .filter(role -> switch (role.getKey()) {
                     case RowTask.IMAGES -> needsImages;
@@ -96,6 +94,24 @@ record WholePrompts(TableInputs inputs, TableColumns table, InferenceModel model
                     "Missing value: the column %s (it was part of the model's prompts in training, and the table has"
                             + " %s; rename a column, or add it with empty strings if the prompts are complete)",
                     String.join(", ", missing), String.join(", ", table.schema().fieldNames()));
+        }
+    }
+
+    private boolean hasSystemMessage() {
+        return model.spec().prompts() instanceof PromptRecipe.Chat chat
+                && !chat.system().isEmpty();
+    }
+
+    /** A column named {@code system} may as well say which of a company's systems a row is about. */
+    private void requireOwnSystemMessage() {
+        if (RowTask.SYSTEM.equalsIgnoreCase(roles.get(RowTask.SYSTEM))
+                && hasSystemMessage()
+                && model.columns().containsKey(RowTask.PROMPT)
+                && !model.columns().containsKey(RowTask.SYSTEM)) {
+            throw RunException.input(
+                    "Cannot infer whether column %s replaces the model's system message: the model was trained without"
+                            + " it (if it does, pass conversations; otherwise drop or rename it)",
+                    roles.get(RowTask.SYSTEM));
         }
     }
 
