@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.hadoop.conf.Configuration;
 import org.junit.jupiter.api.BeforeAll;
@@ -170,6 +171,17 @@ class ContinuedModelIT {
         assertThat(inherited)
                 .isEqualTo(succeeded("evaluate", first, "--json", "--recipe", open, stated.formatted("Return JSON.")))
                 .isNotEqualTo(succeeded("evaluate", first, "--json", "--recipe", open, stated.formatted("")));
+    }
+
+    @Test
+    void generatePutsItsArgumentIntoTheTemplateOfTraining() {
+        Function<String, String> reply =
+                prompt -> Waggle.run("generate", first, prompt, "--stop=", "--temperature=0", "--max-tokens=12")
+                        .out();
+
+        assertThat(reply.apply("$1 {ticket}"))
+                .isEqualTo(reply.apply("--chat=Extract: $1 {ticket}"))
+                .isNotEqualTo(reply.apply("--chat=$1 {ticket}"));
     }
 
     @Test

@@ -1,7 +1,6 @@
 package org.waggle.driver.cli.inference;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -10,7 +9,6 @@ import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.spark.SparkConf;
-import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Chat;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
@@ -56,7 +54,6 @@ import org.waggle.executor.score.SamplerRunner;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code waggle generate}: generates completions for prompts. */
 @Command(
@@ -78,31 +75,8 @@ import picocli.CommandLine.Parameters;
             "  waggle generate google/ddpm-cifar10-32 --temperature 0 --out images"
         })
 public final class GenerateCommand implements Callable<Integer> {
-    @Parameters(
-            arity = "0..*",
-            paramLabel = "[RUN|DIR] PROMPT",
-            description =
-                    "A model folder, a Hub id, or a run folder (uses its final model), unless --model is set;"
-                            + " then the prompts, which are formatted as in training, or with a published model's chat template.")
-    private List<String> words = List.of();
-
-    @Option(
-            names = "--model",
-            paramLabel = "RUN|DIR",
-            description = "Model folder, Hub id or run folder; alternative to the first argument.")
-    private @Nullable String model;
-
-    @Option(
-            names = "--prompt",
-            paramLabel = "TEXT",
-            description = "Plain text to continue, without a chat template; may be repeated.")
-    private List<String> prompts = List.of();
-
-    @Option(
-            names = "--chat",
-            paramLabel = "TEXT",
-            description = "User message, formatted with the model's chat template; may be repeated.")
-    private List<String> chats = List.of();
+    @Mixin
+    private PromptArguments given = new PromptArguments();
 
     @Option(
             names = "--system",
@@ -156,7 +130,7 @@ public final class GenerateCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        InferenceModel saved = precision.applyTo(choice.read(Storages.open(), source()));
+        InferenceModel saved = precision.applyTo(choice.read(Storages.open(), given.source()));
         images.requireReadBy(saved.spec());
         return saved.spec()
                 .modality()
@@ -165,9 +139,9 @@ public final class GenerateCommand implements Callable<Integer> {
 
     private int printTexts(InferenceModel saved) {
         outputs.requireNone();
-        List<Problem> problems = images.addedTo(problems(), saved.spec());
-        Optional<EnvironmentSpec> named = environment.read(new SparkOptions(), source());
-        isChat = !chats.isEmpty() || images.areGiven() || (prompts.isEmpty() && readsAsMessages(saved, problems));
+        List<Problem> problems = images.addedTo(given.problems(saved), saved.spec());
+        Optional<EnvironmentSpec> named = environment.read(new SparkOptions(), given.source());
+        isChat = given.hasChats() || images.areGiven() || (!given.hasPlainTexts() && readsAsMessages(saved, problems));
         InferencePlan plan = InferencePlan.of(saved, sharedGpu());
         return plan.run(MemoryAdvice.GENERATING_COMMAND, () -> {
             named.ifPresentOrElse(spec -> play(saved, problems, spec, plan), () -> complete(saved, problems, plan));
@@ -225,14 +199,15 @@ public final class GenerateCommand implements Callable<Integer> {
 
     /** Generates media files, using the empty prompt if none is given. */
     private int writeOutputs(InferenceModel saved, MediaShape shape) {
-        if (!chats.isEmpty()
+        if (given.hasChats()
                 || !system.isEmpty()
-                || environment.read(new SparkOptions(), source()).isPresent()) {
+                || environment.read(new SparkOptions(), given.source()).isPresent()) {
             throw RunException.input(
                     "%s", MediaCheck.unsupported("--chat, --system or --environment", shape.mediaType()));
         }
         Check.that(samples >= 1, "--samples", samples, "must be >= 1");
-        List<Problem> problems = texts().isEmpty() ? List.of(new Problem("", "", "", Map.of())) : problems();
+        List<Problem> problems =
+                given.texts(saved).isEmpty() ? List.of(new Problem("", "", "", Map.of())) : given.problems(saved);
         Seed draws = new Seed(seed).at("generate");
         SamplerRunner runner = search.read(saved.spec(), sampling.ofSteps(shape.usualSteps()), samples, draws);
         if (sampling.areSet()
@@ -276,32 +251,6 @@ public final class GenerateCommand implements Callable<Integer> {
                     runner.environment().component(),
                     planner -> open.play(problems, samples, settings, draws, runner, planner)));
         }
-    }
-
-    private String source() {
-        if (model == null && words.isEmpty()) {
-            throw RunException.input("Missing value: a model or a run folder (first argument, or --model)");
-        }
-        return model == null ? words.get(0) : model;
-    }
-
-    private List<String> texts() {
-        List<String> texts =
-                new ArrayList<>(words.subList(model == null ? Math.min(1, words.size()) : 0, words.size()));
-        texts.addAll(prompts);
-        return texts;
-    }
-
-    private List<Problem> problems() {
-        List<String> texts = texts();
-        if (texts.isEmpty() == chats.isEmpty()) {
-            throw RunException.input(
-                    texts.isEmpty()
-                            ? "Missing value: a prompt (an argument, --prompt or --chat)"
-                            : "Invalid --chat: cannot be combined with plain-text prompts");
-        }
-        List<String> said = chats.isEmpty() ? texts : chats;
-        return said.stream().map(text -> new Problem(text, text, "", Map.of())).toList();
     }
 
     private void stream(InferenceGenerator open, Problem problem, SamplingSettings settings, Seed draws) {

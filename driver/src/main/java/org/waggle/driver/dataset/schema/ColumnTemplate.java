@@ -51,6 +51,13 @@ public final class ColumnTemplate {
         return new TextNode(text.append(template, copied, template.length()).toString());
     }
 
+    /** Fills a template that has one placeholder, however often, with a text. */
+    public static String filled(String template, String text) {
+        return PART.matcher(template)
+                .replaceAll(part -> Matcher.quoteReplacement(
+                        part.group(1) == null ? part.group().substring(1) : text));
+    }
+
     private static String text(JsonNode row, String path) throws BadRow {
         if (ColumnPath.value(row, path).isMissingNode()) {
             throw new BadRow(
