@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.waggle.common.data.Precision;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.recipe.EncoderInput;
+import org.waggle.common.recipe.Penalty;
 import org.waggle.common.recipe.Quantization;
 import org.waggle.common.recipe.RecipeTask;
 import org.waggle.common.spi.Component;
@@ -243,7 +244,7 @@ final class ExampleComponents {
             new TrlReward("rewards.py", "score", "", 5, TrlReward.Messages.TEXT, TrlReward.Location.EXECUTORS),
             new Regex("[0-9]+", Regex.Extent.WHOLE, UnfinishedReasoning.ZERO),
             SUM,
-            new Gated("other", 1, 0, SUM),
+            new Gated("other", 1, Penalty.of(0), SUM),
             new NoReward(),
             new Shaped(Map.of("other", new Shaping(Shaping.Divisor.TOKENS, 2, 1, -1, 1)), SUM),
             new Fixed(1),

@@ -189,6 +189,7 @@ final class RecipeReference {
             case "boolean", "Boolean" -> "boolean";
             case "String" -> "string";
             case "WarmUpLength" -> "number or `up to N`";
+            case "Penalty" -> "number or `lowest`";
             case "Interval" -> "number, `pass` or `never`";
             default -> throw new IllegalStateException("Cannot document a key of type " + raw.getName());
         };

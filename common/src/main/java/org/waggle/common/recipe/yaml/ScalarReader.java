@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.waggle.common.recipe.Interval;
 import org.waggle.common.recipe.Names;
+import org.waggle.common.recipe.Penalty;
 import org.waggle.common.recipe.WarmUpLength;
 
 /**
@@ -29,7 +30,7 @@ public final class ScalarReader {
 
     private ScalarReader() {}
 
-    /** The value as the wanted type: int, long, double, boolean, String, Interval, WarmUpLength or an enum. */
+    /** The value as the wanted type: int, long, double, boolean, String, Interval, WarmUpLength, Penalty or an enum. */
     public static Object read(Class<?> type, YamlNode node, String path) {
         if (!(node instanceof YamlNode.Scalar scalar)) {
             throw RecordReader.invalid(node, path, "must be " + kind(type));
@@ -42,6 +43,11 @@ public final class ScalarReader {
         }
         if (type == WarmUpLength.class) {
             return warmUp(scalar, path);
+        }
+        if (type == Penalty.class) {
+            return scalar.text().equals(Penalty.LOWEST.toString())
+                    ? Penalty.LOWEST
+                    : Penalty.of((Double) number(type, scalar, path));
         }
         if (type.isEnum()) {
             return word(type, scalar, path);
@@ -68,6 +74,9 @@ public final class ScalarReader {
         }
         if (type == WarmUpLength.class) {
             return WarmUpLength.FORMS;
+        }
+        if (type == Penalty.class) {
+            return Penalty.FORMS;
         }
         if (type.isEnum()) {
             return "one of " + String.join(", ", words(type));

@@ -9,26 +9,28 @@ import org.waggle.common.data.Group;
 import org.waggle.common.data.Scores;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.Penalty;
 import org.waggle.common.spi.Composer;
 import org.waggle.common.spi.StepContext;
 
-/** Uses another composer's reward if one channel reaches a threshold, and a fixed reward otherwise. */
-@Doc("Gives a fixed reward unless one channel, such as a format check, reaches a threshold.")
+/** Uses another composer's reward if one channel reaches a threshold, and a penalty otherwise. */
+@Doc("Withholds the reward unless one channel, such as a format check, reaches a threshold.")
 public record Gated(
         @Doc("Reward channel used as the gate.") String channel,
 
         @Default("1") @Doc("Minimum score that passes the gate.")
         double threshold,
 
-        @Default("0") @Doc("Reward of a completion that fails the gate.")
-        double otherwise,
+        @Default("lowest")
+        @Doc(
+                "Reward of a completion that fails the gate; lowest is 0, or the group's lowest reward if that is negative.")
+        Penalty otherwise,
 
         @Default("weighted-sum") @Doc("Composer for completions that pass the gate.")
         Composer composer)
         implements Composer {
     public Gated {
         Check.that(Double.isFinite(threshold), "threshold", threshold, "must be finite");
-        Check.that(Double.isFinite(otherwise), "otherwise", otherwise, "must be finite");
     }
 
     @Override
@@ -38,9 +40,10 @@ public record Gated(
             throw RunException.input("Invalid channel: %s (must be one of %s)", channel, channels.keySet());
         }
         double[] rewards = composer.compose(group, channels, context);
+        double failed = otherwise.among(rewards);
         for (int i = 0; i < rewards.length; i++) {
             if (gate.applies(i) && gate.values()[i] < threshold) {
-                rewards[i] = otherwise;
+                rewards[i] = failed;
             }
         }
         return rewards;

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.data.Scores;
+import org.waggle.common.recipe.Penalty;
 import org.waggle.common.spi.AdvantageEstimator;
 import org.waggle.common.spi.Composer;
 import org.waggle.executor.Examples;
@@ -40,7 +41,7 @@ class NormalizeThenSumTest {
 
     @Test
     void onlyAWeightedSumProvidesWeights() {
-        Composer gated = new Gated("a", 1, 0, WEIGHTS);
+        Composer gated = new Gated("a", 1, Penalty.of(0), WEIGHTS);
 
         assertThat(NormalizeThenSum.lacksWeights(WRAPPED, gated, CHANNELS)).isTrue();
         assertThat(NormalizeThenSum.lacksWeights(WRAPPED, WEIGHTS, CHANNELS)).isFalse();

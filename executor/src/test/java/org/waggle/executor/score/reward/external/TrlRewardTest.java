@@ -24,6 +24,7 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Components;
 import org.waggle.common.recipe.FailedReward;
+import org.waggle.common.recipe.Penalty;
 import org.waggle.common.spi.Composer;
 import org.waggle.common.spi.Evaluator;
 import org.waggle.common.spi.Reward;
@@ -112,7 +113,7 @@ class TrlRewardTest {
         ChannelWorker channels = channels(Map.of("f", digitsOnly(), "math", new MathAnswer(UnfinishedReasoning.ZERO)));
         Composer sum = new WeightedSum(Map.of("f", 0.0, "math", 1.0));
 
-        Composer gated = new Gated("f", 5, 0, sum);
+        Composer gated = new Gated("f", 5, Penalty.of(0), sum);
         assertThat(new ScoreWorker(channels, new Guarded<>("gate", gated, 300))
                         .score(Examples.group(SUM, "2", "It is 2"))
                         .rewards())
