@@ -15,14 +15,12 @@ import org.waggle.executor.rollout.episode.EnvironmentReward;
 /**
  * The dense reward of "A Practitioner's Guide to Multi-turn Agentic RL" (arXiv:2510.01132). With score increments s_t:
  *
- * <pre>
- * r_t = s_t / (number of nonzero s_t)   if the game is won
- * r_t = s_t / max(1, max-score)         otherwise
- * </pre>
+ * <pre>r_t = s_t / max(Σ s_t, max-score)</pre>
  *
- * The paper's games report a win; here a game is won when its increments add up to {@code max-score}.
+ * The paper's games report a win; here a game is won when its increments add up to {@code max-score}. The paper divides
+ * the increments of a win by their number, which is their sum if each is 1. With smaller ones, losing would pay more.
  */
-@Doc("Dense turn rewards: an environment's score increments, normalized so that a win with unit increments totals 1.")
+@Doc("Dense turn rewards: an environment's score increments, normalized so that a win totals 1.")
 public record ScoreIncrements(
         @Doc("Total score of a won game, > 0.") double maxScore,
 
@@ -40,11 +38,8 @@ public record ScoreIncrements(
                         .map(this::normalized));
     }
 
-    private double[] normalized(double[] increments) {
-        boolean isWon = DoubleStream.of(increments).sum() >= maxScore;
-        double divisor = isWon
-                ? (double) DoubleStream.of(increments).filter(each -> each != 0).count()
-                : Math.max(1, maxScore);
+    double[] normalized(double[] increments) {
+        double divisor = Math.max(DoubleStream.of(increments).sum(), maxScore);
         return DoubleStream.of(increments).map(each -> each / divisor).toArray();
     }
 
