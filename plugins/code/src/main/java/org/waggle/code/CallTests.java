@@ -27,24 +27,31 @@ record CallTests(String function, Prelude prelude, List<Case> cases) implements 
      *
      * @throws UnusableTests if they are calls of a function that nothing names
      */
-    static Optional<String> function(CodeRow row, List<JsonNode> parts) {
+    static Optional<String> function(CodeRow row, List<JsonNode> parts, List<Case> cases) {
         List<JsonNode> objects = parts.stream()
                 .flatMap(part -> part.isArray() ? Json.elements(part) : Stream.of(part))
                 .toList();
         Optional<String> named = firstText(objects.stream().map(test -> test.path("fn_name")));
-        if (named.isPresent() || objects.stream().noneMatch(CallTests::isMarkedAsCall)) {
+        if (named.isPresent() || objects.stream().anyMatch(test -> isMarked(test, "stdin"))) {
             return named;
         }
+        JsonNode own = row.value("fn_name");
+        // A script that reads text may have an entry point too, such as main.
+        JsonNode entry = new TextNode(row.first("entry_point").asText().replace("Solution().", ""));
+        if (objects.stream().noneMatch(test -> isMarked(test, "function"))) {
+            boolean readsText = cases.stream().allMatch(each -> each.input().isTextual());
+            return firstText(readsText ? Stream.of(own) : Stream.of(own, entry));
+        }
         Stream<JsonNode> names =
-                Stream.of(row.value("metadata.func_name"), objects.get(0).at("/metadata/func_name"));
+                Stream.of(row.value("metadata.func_name"), objects.get(0).at("/metadata/func_name"), own, entry);
         return Optional.of(firstText(names)
                 .orElseThrow(() ->
                         new UnusableTests("they call a function that neither fn_name nor metadata.func_name names")));
     }
 
-    private static boolean isMarkedAsCall(JsonNode test) {
+    private static boolean isMarked(JsonNode test, String kind) {
         return Stream.of("type", "testtype")
-                .anyMatch(key -> test.path(key).asText().startsWith("function"));
+                .anyMatch(key -> test.path(key).asText().startsWith(kind));
     }
 
     private static Optional<String> firstText(Stream<JsonNode> values) {

@@ -178,7 +178,7 @@ public record CodeReward(
         CodeRow row = row(problem);
         return grading == Grading.BENCHMARK
                 && (row.hasTestsAsAnswer()
-                        || (row.hasReferenceAsAnswer() && !row.tests().isEmpty()));
+                        || (row.hasProgramAsAnswer() && !row.tests().isEmpty()));
     }
 
     @Override

@@ -24,14 +24,14 @@ final class CodeRow {
     static final String CHECKER = "generated_checker";
     static final String PLUS_INPUT = "plus_input";
 
-    /** Columns of which the first with a value has all tests. */
+    /** Columns of which only the first with a value counts, since the others repeat its tests. */
     private static final List<String> WHOLE = List.of("tests", "test", "test_list", "test_cases", "input_output");
 
     /** The same, for rows whose answer has no tests either: KodCode, EvalPlus, open-r1 and PrimeIntellect, NeMo Gym. */
     private static final List<String> OTHER = List.of(
             "test_code", "assertion", "official_tests", "verification_info.test_cases", "verifier_metadata.unit_tests");
 
-    /** Columns whose tests are joined: LiveCodeBench's and CodeContests'. */
+    /** Columns whose tests are added to any others: LiveCodeBench's and CodeContests'. */
     private static final List<String> PARTS =
             List.of("public_test_cases", "private_test_cases", "public_tests", "private_tests", "generated_tests");
 
@@ -43,8 +43,8 @@ final class CodeRow {
 
     private static final List<String> REFERENCES =
             List.of("canonical_solution", "solution", "solutions", "gold_standard_solution");
-    private static final Set<String> DETAILS =
-            Set.of("code", "test_imports", "test_setup_code", "entry_point", "metadata", "language", "input_mode");
+    private static final Set<String> DETAILS = Set.of(
+            "code", "test_imports", "test_setup_code", "entry_point", "fn_name", "metadata", "language", "input_mode");
     private static final Set<String> ONLY_FOR_BENCHMARKS =
             Set.of(SETUP, STARTER, CHECKER, PLUS_INPUT, "base_input", "atol");
 
@@ -53,6 +53,10 @@ final class CodeRow {
 
     private static final Set<String> OTHER_LANGUAGES = Set.of("cpp", "c++", "java", "javascript", "rust", "go");
     private static final Pattern ASSERTION = Pattern.compile("(?m)(?:^|[:;]) *+assert\\b|\\.assert[A-Z_]|\\braises\\(");
+
+    /** Matches what every solution has: it defines a function, completes one or prints. */
+    private static final Pattern PROGRAM =
+            Pattern.compile("(?m)\\bdef \\w++ ?\\(|^[ \\t]*+return\\b|= ?lambda\\b[^:\\n]*+:|\\b(?:print|write)\\(");
 
     private final Problem problem;
     private final ProblemColumns columns;
@@ -109,12 +113,27 @@ final class CodeRow {
         if (whole.isMissingNode()) {
             whole = hasTestsAsAnswer() ? value(RowTask.ANSWER) : first(OTHER.toArray(String[]::new));
         }
-        return whole.isMissingNode()
-                ? PARTS.stream()
-                        .map(this::first)
-                        .filter(part -> part.isContainerNode() || PackedTests.isPacked(part))
-                        .toList()
-                : List.of(whole);
+        List<JsonNode> parts = PARTS.stream()
+                .map(this::first)
+                .filter(part -> part.isContainerNode() || PackedTests.isPacked(part) || asserts(part))
+                .toList();
+        return whole.isMissingNode() ? parts : joined(whole, parts);
+    }
+
+    /** Adds the parts of the same kind. If the tests are one of the parts, the recipe has chosen that one by a role. */
+    private static List<JsonNode> joined(JsonNode tests, List<JsonNode> parts) {
+        Stream<JsonNode> more = parts.stream().filter(part -> areCases(tests) ? areCases(part) : asserts(part));
+        return parts.contains(tests)
+                ? List.of(tests)
+                : Stream.concat(Stream.of(tests), more).toList();
+    }
+
+    private static boolean areCases(JsonNode tests) {
+        return Cases.areIn(tests) || PackedTests.isPacked(tests);
+    }
+
+    private static boolean asserts(JsonNode tests) {
+        return ASSERTION.matcher(text(tests)).find();
     }
 
     /** Returns whether the dataset has a column for tests, even if this row leaves it empty. */
@@ -127,9 +146,12 @@ final class CodeRow {
     /** Returns whether the answer is the row's tests, as in verl's datasets. */
     boolean hasTestsAsAnswer() {
         JsonNode answer = value(RowTask.ANSWER);
-        return Cases.areIn(answer)
-                || PackedTests.isPacked(answer)
-                || (ASSERTION.matcher(text(answer)).find() && !hasReferenceAsAnswer());
+        return areCases(answer) || (asserts(answer) && !hasReferenceAsAnswer());
+    }
+
+    /** Returns whether the answer is a program, and so no value that another verifier could compare with. */
+    boolean hasProgramAsAnswer() {
+        return hasReferenceAsAnswer() || PROGRAM.matcher(problem.answer()).find();
     }
 
     /** Returns whether the answer is a reference solution, as it is if that column's name is {@code solution}. */

@@ -41,7 +41,7 @@ sealed interface Tests permits AssertionTests, CallTests, InputTests {
             return AssertionTests.of(row, CodeRow.text(Json.tree(parts)));
         }
         List<Case> cases = Cases.of(row, parts);
-        return CallTests.function(row, parts)
+        return CallTests.function(row, parts, cases)
                 .<Tests>map(function -> CallTests.of(row, function, cases))
                 .orElseGet(() -> InputTests.of(row, cases));
     }

@@ -39,6 +39,10 @@ class CodeRowTest {
             1 | {'verification_info': {'language': 'python', 'test_cases': [{'fn_name': null, 'type': 'stdin_stdout', 'input': '1', 'output': '2'}]}}
             1 | {'official_tests': [{'input': '1', 'output': '2'}], 'generated_tests': 25}
             2 | {'verifier_metadata': {'unit_tests': {'inputs': ['1', '2'], 'outputs': ['2', '3']}}}
+            3 | {'tests': [{'input': '1', 'output': '2'}], 'private_tests': {'input': ['2', '3'], 'output': ['3', '4']}}
+            1 | {'tests': [{'input': '1', 'output': '2'}], 'public_tests': [{'input': '1', 'output': '2'}], 'private_tests': [{'input': '2', 'output': '3'}]}
+            1 | {'tests': [{'input': '1', 'output': '2'}], 'entry_point': 'main', 'fn_name': null}
+            1 | {'tests': [{'input': '1', 'output': '2', 'type': 'stdin'}], 'fn_name': 'main'}
             1 | {'test': {'stdin': ['1'], 'stdout': ['2']}}
             """)
     void allTestsOfAPublishedLayoutAreFound(int count, String columns) {
@@ -64,6 +68,31 @@ class CodeRowTest {
         assertThat(UNCHECKED.reasonToDrop(row(columns, "")).orElseThrow()).startsWith(reason);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            {'fn_name': 'f', 'tests': [{'input': [1, 2], 'output': 3}]}
+            {'fn_name': 'f', 'tests': [{'input': '1', 'output': '3'}]}
+            {'entry_point': 'f', 'tests': {'inputs': [[1, 2]], 'outputs': [3]}}
+            {'entry_point': 'Solution().f', 'tests': [{'input': '1', 'output': '3', 'testtype': 'functional'}]}
+            """)
+    void aColumnMayNameTheFunctionToCall(String columns) {
+        Tests tests = Tests.of(new CodeRow(row(columns, ""), Grading.BENCHMARK));
+
+        assertThat(((CallTests) tests).function()).isEqualTo("f");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            {'tests': 'assert f(1)', 'private_tests': 'assert f(2)'}
+            {'test_cases': ['assert f(1)'], 'private_tests': ['assert f(2)'], 'generated_tests': '25'}
+            {'public_tests': 'assert f(1)', 'private_tests': 'assert f(2)'}
+            """)
+    void privateAssertionsAreRunToo(String columns) {
+        Tests tests = Tests.of(new CodeRow(row(columns, ""), Grading.BENCHMARK));
+
+        assertThat(((AssertionTests) tests).assertions().source().strip()).isEqualTo("assert f(1)\nassert f(2)");
+    }
+
     @Test
     void scoringSuchARowIsAnError() {
         assertThatThrownBy(() -> scores(UNCHECKED, row("{'tests': []}", ""), "print(1)"))
@@ -82,6 +111,9 @@ class CodeRowTest {
             {}                                             | {'inputs': ['1'], 'outputs': ['2']} | true  | true
             {}                                             | assert f() == 1                     | true  | true
             {'test': 'assert f()', 'solution': 'f = int'}  | f = int                             | true  | true
+            {'tests': 'assert f()'}                        | def f(): return 1                   | true  | true
+            {'tests': [{'input': '1', 'output': '1'}]}     | print(input())                      | true  | true
+            {'tests': null}                                | def f(): return 1                   | false | false
             {'tests': 'assert f()'}                        | 4                                   | true  | false
             {'tests': {'inputs': [], 'outputs': null}}     | [1, 2]                              | false | false
             {'tests': null, 'solution': 'We assert that.'} | We assert that.                     | false | false
