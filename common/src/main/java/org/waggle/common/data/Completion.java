@@ -42,6 +42,12 @@ public record Completion(
      */
     public static final String ENDS_IN_REASONING = "ends_in_reasoning";
 
+    /**
+     * Name in {@code extra} of a single turn with its tool calls rewritten from the model's syntax into that of Hermes.
+     * Present if it was sampled for a row with tools, and empty if it has no calls, or a malformed one.
+     */
+    public static final String WITH_CALLS = "with_calls";
+
     /** Name in {@code extra} of {@link SampleSummary#gradientNorm}, where an allocator uses it. */
     public static final String GRADIENT_NORM = "gradient_norm";
 

@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Action;
 import org.waggle.common.data.Chat;
+import org.waggle.common.data.Completion;
 import org.waggle.common.data.Observation;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Reasoning;
@@ -274,6 +275,13 @@ public final class EpisodeFormat {
                         .results()
                         .anyMatch(tag -> tokenizer.controlTokens().special().contains(tag.group()));
         return parsed.calls().isEmpty() && !hasSpecialReasoningTags ? new Action(text) : parsed;
+    }
+
+    /** Parses a completion that is no episode, in the model's syntax for calls to its problem's tools. */
+    static Action singleTurn(Prompts prompts, Problem problem, Completion completion) {
+        EpisodeFormat format = new EpisodeFormat(prompts, problem.chat(), problem);
+        format.opened = completion.extra().getOrDefault(Completion.OPENED, "");
+        return format.action(completion.tokens(), completion.text());
     }
 
     /** Parses a turn that is given as text. Arguments are converted to the types of the tools' schemas. */

@@ -24,6 +24,7 @@ record ChannelScores(Group group, SortedMap<String, Scores> channels, SortedMap<
     private static final Set<String> RESERVED = Set.of(
             Completion.OPENED,
             Completion.ENDS_IN_REASONING,
+            Completion.WITH_CALLS,
             Completion.GRADIENT_NORM,
             Completion.EPISODE,
             Completion.EPISODE_FAILURE,

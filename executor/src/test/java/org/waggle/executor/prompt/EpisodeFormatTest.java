@@ -9,8 +9,12 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.Action;
 import org.waggle.common.data.Chat;
+import org.waggle.common.data.Completion;
 import org.waggle.common.data.Observation;
+import org.waggle.common.data.Origin;
 import org.waggle.common.data.Problem;
+import org.waggle.common.data.StopReason;
+import org.waggle.common.data.TokenTrace;
 import org.waggle.common.data.ToolCall;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.recipe.PromptRecipe;
@@ -96,6 +100,32 @@ class EpisodeFormatTest {
         assertThat(format.action(XML_CALL.replace("<tool_call>", "")).calls()).containsExactly(FIND);
         bridge(format, RESULT);
         assertThat(format.action("Five.")).isEqualTo(new Action("Five."));
+    }
+
+    @Test
+    void aSingleTurnIsReadInItsModelsSyntaxForRewards() {
+        Problem problem = new Problem("p", "", OPENING, "", Map.of());
+        String hermes = "<tool_call>{\"name\": \"find\", \"arguments\": {\"n\":3}}</tool_call>";
+        String llama = "{\"name\": \"find\", \"parameters\": {\"n\": 3}}";
+
+        assertThat(forRewards(problem, XML_CALL)).isEqualTo(hermes);
+        assertThat(forRewards(problem, llama)).isEqualTo(llama);
+        assertThat(forRewards(new Problem("p", "Find it.", "", Map.of()), XML_CALL))
+                .isEqualTo(XML_CALL);
+    }
+
+    private static String forRewards(Problem problem, String turn) {
+        int[] tokens = TOKENIZER.encode(turn + "<|im_end|>");
+        Completion sampled = new Completion(
+                0,
+                tokens,
+                turn,
+                TokenTrace.untrained(tokens.length),
+                StopReason.END_OF_SEQUENCE,
+                Origin.PROMPT,
+                Map.of());
+        return HermesCalls.in(problem, HermesCalls.noted(prompts(XML, DEFAULT), problem, sampled))
+                .text();
     }
 
     @Test

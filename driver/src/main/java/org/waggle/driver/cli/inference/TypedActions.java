@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -14,7 +13,6 @@ import org.waggle.common.data.ToolCall;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.storage.Json;
 import org.waggle.executor.text.toolcall.ArgumentTypes;
-import org.waggle.executor.text.toolcall.CallSyntax;
 import org.waggle.executor.text.toolcall.TurnParser;
 
 /**
@@ -37,25 +35,13 @@ record TypedActions(JsonNode tools) {
         }
         Matcher call = CALL.matcher(text);
         if (!call.matches() || !isCall(call.group(1), call.group(2))) {
-            return asModelsWrite(text);
+            return TurnParser.inAnySyntax(tools, "", text);
         }
         String name = call.group(1);
         ArgumentTypes types = new ArgumentTypes(tools);
         return arguments(types.parameters(name), call.group(2))
                 .map(arguments -> new Action("", List.of(types.ofQuoted(new ToolCall(name, arguments.toString())))))
                 .orElseGet(() -> new Action(text, List.of(ToolCall.malformed("the tool call must be " + FORMS))));
-    }
-
-    /**
-     * Parses tool calls as a model would write them. No model is loaded, so this tries every model family's syntax and
-     * takes the first that leaves the least text outside the calls.
-     */
-    private Action asModelsWrite(String text) {
-        return CallSyntax.all().stream()
-                .map(syntax -> new TurnParser(syntax, tools).parse("", text).action())
-                .filter(action -> !action.calls().isEmpty())
-                .min(Comparator.comparingInt(action -> action.text().length()))
-                .orElse(new Action(text));
     }
 
     /**

@@ -8,6 +8,8 @@ import org.waggle.common.data.Group;
 import org.waggle.common.data.Problem;
 import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.policy.TokenizerCache;
+import org.waggle.executor.prompt.HermesCalls;
+import org.waggle.executor.prompt.Prompts;
 import org.waggle.executor.text.tokenizer.ReservedExtra;
 import org.waggle.executor.text.tokenizer.Tokenizer;
 
@@ -23,10 +25,12 @@ public final class RewardText {
         if (!model.modality().mediaType().equals(Attachment.TEXT)) {
             return group;
         }
-        Tokenizer tokenizer = TokenizerCache.prompts(model).tokenizer();
+        Prompts prompts = TokenizerCache.prompts(model);
+        Problem problem = group.problem();
         return group.with(group.completions().stream()
                 .map(completion ->
-                        of(tokenizer, group.problem(), group.settings().stop(), completion))
+                        of(prompts.tokenizer(), problem, group.settings().stop(), completion))
+                .map(completion -> followsTrl(problem) ? completion : HermesCalls.noted(prompts, problem, completion))
                 .toList());
     }
 

@@ -2,6 +2,7 @@ package org.waggle.executor.text.toolcall;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -56,6 +57,18 @@ public final class TurnParser {
                 calls.isEmpty() ? text : rest.toString().stripTrailing(),
                 calls.stream().map(this::typed).toList());
         return new Parsed(action, calls.stream().map(WrittenCall::id).toList());
+    }
+
+    /**
+     * Parses a turn whose model is unknown. It tries every family's syntax, and takes the first that leaves the least
+     * text outside the calls.
+     */
+    public static Action inAnySyntax(JsonNode tools, String prompt, String text) {
+        return CallSyntax.all().stream()
+                .map(syntax -> new TurnParser(syntax, tools).parse(prompt, text).action())
+                .filter(action -> !action.calls().isEmpty())
+                .min(Comparator.comparingInt(action -> action.text().length()))
+                .orElse(new Action(text));
     }
 
     private ToolCall typed(WrittenCall written) {

@@ -17,6 +17,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.StepContext;
 import org.waggle.common.spi.Verifier;
 import org.waggle.common.spi.Verifier.UnfinishedReasoning;
+import org.waggle.executor.prompt.HermesCalls;
 import org.waggle.executor.score.reward.FormatTags;
 
 /**
@@ -24,8 +25,9 @@ import org.waggle.executor.score.reward.FormatTags;
  *
  * <pre>r = s · form + (1 - s) · calls,    s moves from first-form-share to last-form-share over the phase</pre>
  *
- * The format term, form, is 1 if the completion has the ground truth's tags and nothing else, else 0. The calls term is
- * {@link ToolCredit}, or 0 without tags or valid JSON.
+ * The format term, form, is 1 if the reply has the ground truth's tags and nothing else, else 0. The calls term is
+ * {@link ToolCredit}, or 0 without tags or valid JSON. If the row has tools, calls in the model's own syntax count as
+ * tagged.
  *
  * <p>Paper: ToolRL (arXiv:2504.13958). Its form in {0, 1} plus calls in [-3, 3] equals this reward with s = 1/7, up to
  * a scale and offset that {@code group-mean} removes. It reports that shifting weight smoothly from format to calls
@@ -83,21 +85,24 @@ public record ToolCalls(
         boolean needsOneBlock = answer.contains("<" + SyntheticCall.TAG + ">")
                 && !BETWEEN_CALLS.matcher(answer).find();
         return Scores.of(group.completions().stream()
-                .mapToDouble(reply -> {
-                    if (withholdsCredit(reply)) {
+                .mapToDouble(completion -> {
+                    if (withholdsCredit(completion)) {
                         return 0;
                     }
-                    double formed = form.verify(problem, needsOneBlock ? reply : inOneBlock(reply));
-                    return right.isEmpty() ? formed : share * formed + (1 - share) * credit(reply.reply(), right);
+                    boolean isTagged = SyntheticCall.ofCompletion(
+                                    completion.reply().text())
+                            .isPresent();
+                    Completion turn = isTagged ? completion : HermesCalls.in(problem, completion);
+                    Completion shown = think ? turn : turn.reply();
+                    double formed = form.verify(problem, needsOneBlock ? shown : inOneBlock(shown));
+                    return right.isEmpty() ? formed : share * formed + (1 - share) * credit(turn.reply(), right);
                 })
                 .toArray());
     }
 
     /** Joins adjacent blocks of calls, since chat templates such as Qwen's give each parallel call its own tags. */
     private static Completion inOneBlock(Completion reply) {
-        String text = BETWEEN_CALLS.matcher(reply.text()).replaceAll("\n");
-        return new Completion(
-                reply.sample(), reply.tokens(), text, reply.trace(), reply.stop(), reply.origin(), reply.extra());
+        return reply.withText(BETWEEN_CALLS.matcher(reply.text()).replaceAll("\n"));
     }
 
     private double credit(Completion reply, List<SyntheticCall> right) {

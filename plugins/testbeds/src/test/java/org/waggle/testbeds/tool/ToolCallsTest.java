@@ -4,10 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.waggle.common.data.Chat;
+import org.waggle.common.data.Completion;
+import org.waggle.common.data.Group;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
+import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.StepContext;
 import org.waggle.common.spi.Verifier.UnfinishedReasoning;
@@ -94,6 +99,34 @@ class ToolCallsTest {
         ToolCalls thinking = new ToolCalls(1, 1, true, true, UnfinishedReasoning.ZERO);
         assertThat(score(thinking, A, tagged(A))).isZero();
         assertThat(score(thinking, A, "<think>a?</think>" + tagged(A))).isEqualTo(1);
+    }
+
+    @Test
+    void reasoningCostsNoFormat() {
+        assertThat(score(FORM, A, "<think>Not <tool_call>c</tool_call>.</think>\n" + tagged(A)))
+                .isEqualTo(1);
+        assertThat(score(FORM, A, "<think>a?</think>Sure! " + tagged(A))).isZero();
+    }
+
+    @Test
+    void withToolsInTheRowAModelWritesItsOwnSyntax() {
+        String schema = "{'properties': {'x': {'type': 'integer'}, 'y': {'type': 'string'}}}".replace('\'', '"');
+        String llama = A.replace('\'', '"');
+        Problem plain = new Problem("p1", "Call a.", llama, Map.of());
+        Chat chat = Chats.withTools(Chats.of(plain), List.of(Chats.toolSchema("a", "", schema)));
+        String qwen = "<think>a?</think><tool_call><function=a><parameter=x>1</parameter><parameter=y>b</parameter>"
+                + "</function></tool_call>";
+        Group group = Examples.group(new Problem("p1", "Call a.", chat, llama, Map.of()), llama, qwen, "No.");
+        // The model's parser found a call that the text does not show, and none in another model's syntax.
+        List<Completion> sampled = List.of(
+                Examples.completion(0, "a{}").with(Completion.WITH_CALLS, tagged(llama)),
+                Examples.completion(1, llama).with(Completion.WITH_CALLS, ""));
+
+        for (ToolCalls reward : List.of(FORM, CALLS)) {
+            assertThat(reward.score(group, Examples.CONTEXT).values()).containsExactly(1, 1, 0);
+            assertThat(reward.score(group.with(sampled), Examples.CONTEXT).values())
+                    .containsExactly(1, 0);
+        }
     }
 
     @Test
