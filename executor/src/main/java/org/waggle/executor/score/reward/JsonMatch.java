@@ -1,7 +1,9 @@
 package org.waggle.executor.score.reward;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +20,7 @@ import org.waggle.common.data.Scores;
 import org.waggle.common.spi.CompletionVerifier;
 import org.waggle.common.spi.StepContext;
 import org.waggle.common.spi.Verifier.UnfinishedReasoning;
+import org.waggle.common.storage.CellJson;
 import org.waggle.executor.score.reward.answer.FinalAnswer;
 import org.waggle.executor.score.reward.answer.JsonReply;
 
@@ -68,16 +71,26 @@ public record JsonMatch(
     private Compared compared(Problem problem, String reply) {
         String answer = problem.answerFor("json");
         String stated = FinalAnswer.ofGroundTruth(answer);
-        Optional<JsonNode> truth = JsonReply.of(answer).or(() -> JsonReply.of(stated));
+        Optional<JsonNode> truth =
+                JsonReply.of(answer).or(() -> JsonReply.of(stated)).or(() -> inPython(stated));
+        boolean isSame = !reply.isBlank()
+                && (reply.strip().equals(answer.strip())
+                        || FinalAnswer.tagged(reply).equals(stated));
         if (truth.isEmpty()) {
-            boolean isRight = !reply.isBlank()
-                    && (reply.strip().equals(answer.strip())
-                            || FinalAnswer.tagged(reply).equals(stated));
-            return new Compared(isRight ? 1 : 0, Map.of());
+            return new Compared(isSame ? 1 : 0, Map.of());
         }
-        FieldComparison fields =
-                new FieldComparison(truth.get(), JsonReply.of(reply).orElse(MissingNode.getInstance()), maps);
+        JsonNode written = JsonReply.of(reply).orElse(isSame ? truth.get() : MissingNode.getInstance());
+        FieldComparison fields = new FieldComparison(truth.get(), written, maps);
         return new Compared(fields.score(), truth.get().isContainerNode() ? fields.metrics() : Map.of());
+    }
+
+    /** Reads a dict, a list or a boolean as pandas writes it into a CSV cell. */
+    private static Optional<JsonNode> inPython(String cell) {
+        if (cell.equals("True") || cell.equals("False")) {
+            return Optional.of(BooleanNode.valueOf(cell.equals("True")));
+        }
+        JsonNode value = CellJson.parsed(new TextNode(cell));
+        return value.isContainerNode() ? JsonReply.of(value.toString()) : Optional.empty();
     }
 
     private record Compared(double score, Map<String, List<Double>> metrics) {}

@@ -31,9 +31,8 @@ import org.waggle.executor.score.reward.math.MathAnswer;
  * in [0, 1], for the prediction a and the ground truth b. Paper: "Reasoning or Memorization?" (arXiv:2507.10532),
  * continuous reward.
  *
- * <p>The score is 0 if no decimal number in the range of a double can be extracted, or if that number is a fraction, is
- * denied, is only a bound or is one of two alternatives. Commas or spaces may separate thousands. A minus after a
- * letter, digit or closing parenthesis is not a sign, as in {@code 10-12 days}.
+ * <p>The score is 0 if no decimal number in the range of a double can be extracted, or if that number is denied, is
+ * only a bound, or is part of a formula, a range or a list. Commas or spaces may separate thousands.
  */
 @Doc("Compares the completion with the ground truth as decimal numbers. A completion without a number scores" + " 0.")
 public record Numeric(
@@ -73,17 +72,14 @@ public record Numeric(
     /** A minus sign before a currency symbol. */
     private static final Pattern BEFORE_CURRENCY = Pattern.compile("(?<![\\p{L}\\p{N})%])-([$€£¥₹])(?=[0-9.])");
 
-    /** What precedes a number that is offered beside another. In {@code 1/2 or 0.5}, it is only restated. */
-    private static final Pattern ALTERNATIVE = Pattern.compile("(?i)(?<![/0-9.])[0-9][0-9.]*,? or [$€£¥₹]?\\z");
-
     /** LaTeX's separators of thousands. */
     private static final Pattern LATEX_COMMA = Pattern.compile("(?<=[0-9])(?:\\{,}|,\\\\!|\\\\,)(?=[0-9]{3})");
 
+    /** The end of a line, or a further formula, as in {@code 12 is the value of $x$}. */
+    private static final Pattern END_OF_VALUE = Pattern.compile("\\n| \\$| \\\\\\(");
+
     /** The numbers of a statement that are tried, since each try parses the reply. */
     private static final int MAX_STATED = 8;
-
-    /** The number of characters in which {@link #ALTERNATIVE} is sought. */
-    private static final int BEFORE = 40;
 
     public Numeric {
         Check.that(tolerance >= 0 && Double.isFinite(tolerance), "tolerance", tolerance, "must be >= 0 and finite");
@@ -152,28 +148,31 @@ public record Numeric(
         return NUMBER.matcher(signed)
                 .results()
                 .reduce((earlier, later) -> later)
-                .filter(number -> !isDivisor(signed, number.start()))
                 .filter(number -> !isExcluded(signed, number))
-                .filter(number -> !ALTERNATIVE
-                        .matcher(signed.substring(Math.max(0, number.start() - BEFORE), number.start()))
-                        .find())
+                .filter(number -> isWholeValue(signed, number))
                 .map(MatchResult::group)
                 .orElse("");
+    }
+
+    /**
+     * Returns whether {@code math} reads the rest of a number's line as that number, and not as a range, a formula or a
+     * list. The work before it, up to a sign such as {@code =} or {@code ->}, need not be mathematics.
+     */
+    private static boolean isWholeValue(String text, MatchResult number) {
+        int start = number.start();
+        while (start > 0 && "\n=>".indexOf(text.charAt(start - 1)) < 0) {
+            start--;
+        }
+        String rest = text.substring(start, number.end()) + END_OF_VALUE.split(text.substring(number.end()), 2)[0];
+        return parse(number.group())
+                .filter(value -> MathAnswer.matches(value.toPlainString(), rest.strip()))
+                .isPresent();
     }
 
     private static boolean isExcluded(String text, MatchResult number) {
         return text.startsWith(BOX, number.start() - BOX.length())
                 ? Exclusions.excludesBox(text, number.start(), number.end())
                 : Exclusions.excludes(text, number.start(), number.end());
-    }
-
-    /** Returns whether the number is a denominator, like the 4 in {@code 3/4} or in LaTeX's fraction. */
-    private static boolean isDivisor(String text, int start) {
-        int at = start;
-        while (at > 0 && " $€£¥₹".indexOf(text.charAt(at - 1)) >= 0) {
-            at--;
-        }
-        return text.startsWith("/", at - 1) || text.startsWith("}{", at - 2);
     }
 
     private static Optional<BigDecimal> parse(String number) {

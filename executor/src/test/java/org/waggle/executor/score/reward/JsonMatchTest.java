@@ -75,6 +75,24 @@ class JsonMatchTest {
         assertThat(scores(truth, reply).values()[0]).isCloseTo(numerator / denominator, within(1e-12));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
+        {'city': 'Oslo', 'paid': True, 'sum': 19.9} | {"city": "Oslo", "paid": true, "sum": 19.90} | 1
+        {'city': 'Oslo', 'paid': True} | {"city": "Oslo", "paid": false} | 0.5
+        ['a', 'b'] | ["a", "b"] | 1
+        ['a', 'b'] | ['a', 'b'] | 1
+        True | true | 1
+        True | True | 1
+        False | true | 0
+        [urgent] | [urgent] | 1
+        """)
+    void aGroundTruthMayBeWrittenByPandas(String truth, String reply, double expected) {
+        assertThat(new JsonMatch(List.of(), UnfinishedReasoning.ZERO)
+                        .score(Examples.group(Judged.problem(truth), reply), Examples.CONTEXT)
+                        .values())
+                .containsExactly(expected);
+    }
+
     @Test
     void recallIsLoggedWhereTheTruthIsFilledAndPrecisionWhereTheReplyIs() {
         assertThat(metrics(

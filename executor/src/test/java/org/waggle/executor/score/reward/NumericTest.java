@@ -44,7 +44,21 @@ class NumericTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"", "-", ".", "two", "NaN", "Infinity", "0x2", "2d", "1,000", "2 2", "1e999", "9e9999", "2=2"})
+            strings = {
+                "",
+                "-",
+                ".",
+                "two or so",
+                "NaN",
+                "Infinity",
+                "0x2",
+                "2d",
+                "1,000",
+                "2 2",
+                "1e999",
+                "9e9999",
+                "2=2"
+            })
     void whatIsNotOneNumberScoresZero(String text) {
         assertThat(score(PARTIAL, "2", text)).isZero();
         assertThat(score(STRICT, "2", text)).isZero();
@@ -56,7 +70,7 @@ class NumericTest {
         assertThat(score(last, "5", "2 + 3 = 5.")).isEqualTo(1);
         assertThat(score(last, "-5", "The answer is -5")).isEqualTo(1);
         assertThat(score(last, "5", "5, as 2 + 3")).isZero();
-        assertThat(score(last, "5", "five")).isZero();
+        assertThat(score(last, "5", "five or so")).isZero();
     }
 
     @ParameterizedTest
@@ -97,24 +111,68 @@ class NumericTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '~', textBlock = """
-            2008 ~ from 2001-2008
-            7 ~ in 5-7 hours
-            19 ~ COVID-19
-            3 ~ (4+5)-3
-            -3 ~ It is 5 -3
             0.125 ~ Es sind 0,125 Liter.
             3.1416 ~ Etwa 3,1416
             -3 ~ x=-3
             -3 ~ a loss of -$3
             -3 ~ a loss of $-3
-            3 ~ $8-$3
             -5 ~ 8 degrees, −5
             """)
-    void aMinusBehindALetterADigitOrABracketIsNoSign(String answer, String text) {
+    void aNumberKeepsItsSign(String answer, String text) {
         Numeric last = new Numeric(0, false, Numeric.Reading.LAST, UnfinishedReasoning.ZERO);
         assertThat(score(last, answer, text)).isEqualTo(1);
         assertThat(score(last, answer.startsWith("-") ? answer.substring(1) : "-" + answer, text))
                 .isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            2008 | from 2001-2008
+            7 | in 5-7 hours
+            19 | COVID-19
+            3 | (4+5)-3
+            3 | It is 5 -3
+            3 | $8-$3
+            12 | It takes 10-12 days
+            12 | It takes 10 to 12 days.
+            2 | \\sqrt{2}
+            2 | So $x = \\sqrt{2}$.
+            3 | 2^3
+            3 | It is 2^3.
+            """)
+    void aPartOfAValueIsNoAnswerWithEitherSign(String part, String text) {
+        Numeric last = new Numeric(0, false, Numeric.Reading.LAST, UnfinishedReasoning.ZERO);
+        assertThat(score(last, part, text)).isZero();
+        assertThat(score(last, "-" + part, text)).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "7\n12",
+                "~0011>12",
+                "3+4=7,7+5=12",
+                "So $x = 12$.",
+                "\\[ x = 12 \\]",
+                "She has **12** apples.",
+                "It is 12kg",
+                "It is 12m.",
+                "That makes 12%.",
+                "He is a 12-year-old.",
+                "12 is the value of $x$.",
+                "After 3 days, she has 12.",
+                "Total:12",
+                "(12)",
+                "12.",
+                "012",
+                "{\"result\": 12}",
+                "{\"result\":12}",
+                "<result>12</result>",
+                "She has `12`."
+            })
+    void aNumberThatStandsAloneIsTheAnswer(String text) {
+        assertThat(score(new Numeric(0, false, Numeric.Reading.LAST, UnfinishedReasoning.ZERO), "12", text))
+                .isEqualTo(1);
     }
 
     @Test

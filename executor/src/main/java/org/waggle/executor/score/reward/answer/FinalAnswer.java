@@ -61,8 +61,12 @@ public final class FinalAnswer {
                 .strip();
     }
 
-    /** Returns a normalized answer, followed by its other reading if it has a number such as {@code 70.000}. */
-    public static List<String> readings(String answer, Problem problem) {
+    /**
+     * Returns a normalized answer, followed by its other reading if it has a number such as {@code 70.000}. A number
+     * word stays one if the ground truth has no digit, since it may be that word.
+     */
+    public static List<String> readings(String text, Problem problem) {
+        String answer = problem.answer().chars().anyMatch(Character::isDigit) ? NumberWords.inDigits(text) : text;
         String question = question(problem);
         return Stream.concat(
                         WrittenNumbers.readings(answer, WrittenNumbers.POINTED, question).stream(),
