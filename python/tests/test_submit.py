@@ -44,3 +44,14 @@ def test_deleting_a_run_in_the_folder_of_all_runs_keeps_the_used_ids(spark, tmp_
 def test_a_submitted_run_cannot_call_the_script():
     with pytest.raises(waggle.Error, match="does not wait for its script"):
         waggle.Grpo(TINY_MODEL, length, reward_process="script").submit([])
+
+
+def test_a_submitted_reward_cannot_keep_state():
+    seen = []
+
+    def novel(completions, **_):
+        seen.extend(completions)
+        return [1 / seen.count(completion) for completion in completions]
+
+    with pytest.raises(waggle.Error, match=r"Cannot submit the rewards novel: .* each executor has its own copy"):
+        waggle.Grpo(TINY_MODEL, novel).submit([])

@@ -184,7 +184,8 @@ class Corrections:
     def _replace(self, use: _Use, function: Function, *, in_script: bool) -> None:
         if in_script:
             self.in_script[use.channel] = function
-            self._set("reward", use.key, Pickle.of(function).script_entry(self._scratch, reward_name(function), use.channel))
+            pickle = Pickle.of(function, must_be_whole=True)
+            self._set("reward", use.key, pickle.script_entry(self._scratch, reward_name(function), use.channel))
         else:
             self._set("reward", use.key, reward_entry(function, self._scratch) | {"process": "executors"})
 

@@ -27,6 +27,7 @@ import textwrap
 import threading
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
+from numbers import Number
 from pathlib import Path, PurePath
 from types import BuiltinMethodType, CodeType, FunctionType, MethodType, ModuleType
 from typing import Any, get_type_hints
@@ -35,7 +36,7 @@ import pyspark
 from pyspark import cloudpickle as _cloudpickle
 
 from waggle import _broadcasts
-from waggle._fingerprints import Fingerprint, fingerprint, is_installed
+from waggle._fingerprints import Fingerprint, fingerprint, is_installed, look_up
 from waggle._jvm import classic_context
 from waggle._warnings import RunWarning, warn
 
@@ -48,8 +49,9 @@ _RESERVED_NAMES = {"mean", "std", "dropped", "type"}
 _STORED = "cloudpickle"
 _CACHED_FUNCTION = type(functools.cache(len))
 _EVALUATORS = {"eval", "exec", "globals"}
-_NOTEBOOK_NAMES = {"In", "Out", "exit", "quit", "get_ipython", "open"}
-_SECRET = re.compile(r"(?i)(token|key|secret|passw(or)?d|credentials?|auth|environ|headers)($|_)")
+# Notebooks and `from __future__` define these.
+_IMPLICIT_NAMES = {"In", "Out", "exit", "quit", "get_ipython", "open", "annotations"}
+_SECRET = re.compile(r"(?i)(token|api.?key|secret|passw(or)?d|pwd|credentials?|auth(orization)?)(?![a-z])|://")
 # Limit of a global variable that a function does not name.
 _UNNAMED_BYTES = 1 << 20
 # cloudpickle has one global list of the modules that it pickles by value.
@@ -116,12 +118,14 @@ class Pickle:
     warnings: tuple[RunWarning, ...] = ()
 
     @classmethod
-    def of(cls, value: Any) -> Pickle:
-        """Pickles a function, or a bundle's dict."""
+    def of(cls, value: Any, *, must_be_whole: bool = False) -> Pickle:
+        """Pickles a function, or a bundle's dict. If it must be whole, an omitted variable is a failure."""
         is_bundle = isinstance(value, dict)
         known = {"fingerprints": fingerprints(value.values() if is_bundle else [value])}
         try:
             pickler = _pickled(value, has_tools=is_bundle)
+            if must_be_whole and pickler.warnings:
+                raise pickle.PicklingError("it evaluates code that may use any global variable, and those may hold secrets")
         except Exception as failure:
             unsent = {"roots": [], "unsent": str(failure), "needs_trainer": isinstance(failure, _DriverOnlyError)}
             return cls(unsent | known, failure=str(failure))
@@ -248,16 +252,16 @@ class _Pickler(cloudpickle.CloudPickler):  # type: ignore[misc]
         return _with_hints(value, reduced) if self._has_tools else reduced
 
     def _add_globals(self, function: FunctionType, state: dict[str, Any]) -> None:
-        """Adds the variables that evaluated code may use. cloudpickle sends only those that the function names."""
+        """Adds the code and numbers that evaluated code may use. cloudpickle sends only what the function names.
+
+        Other values may be secrets, whatever their names. The run stores the pickle, and the policy writes that code.
+        """
         omitted = []
         for name, value in function.__globals__.copy().items():
-            if name.startswith("_") or name in _NOTEBOOK_NAMES or name in state["__globals__"]:
-                continue
-            if _SECRET.search(name) and not callable(value) and not isinstance(value, ModuleType | int | float):
-                omitted.append(name)  # The run stores the pickle, and the policy writes the code.
+            if name.startswith("_") or name in _IMPLICIT_NAMES or name in state["__globals__"]:
                 continue
             try:
-                _Probe(value, self._own)
+                _Probe(value, self._own, function.__module__)
             except _DriverOnlyError:
                 continue
             except Exception:
@@ -270,9 +274,8 @@ class _Pickler(cloudpickle.CloudPickler):  # type: ignore[misc]
             self.warnings.append(
                 RunWarning(
                     "globals-not-sent",
-                    f"Code that {function.__name__} evaluates cannot use the global variables {', '.join(omitted)}: they exceed "
-                    "1 MB, cannot be pickled, are a library's objects, or are named like secrets. If it needs one, name it in"
-                    " the function",
+                    f"Code that {function.__name__} evaluates cannot use the global variables {', '.join(omitted)}: they may"
+                    " hold secrets, or cannot be sent. If it needs one, name it in the function",
                 )
             )
 
@@ -315,23 +318,39 @@ class _SmallOutput(io.BytesIO):
 
 
 class _Probe(_Pickler):
-    """Raises unless a value is small, and made of code, plain data, arrays and tables."""
+    """Raises unless a value is a number, a library's code, or a function of the home module that holds only such values."""
 
-    def __init__(self, value: Any, own: dict[str, ModuleType]) -> None:
+    def __init__(self, value: Any, own: dict[str, ModuleType], home: str) -> None:
+        self._home, self._held = home, [value]
         super().__init__(value, own, has_tools=False, output=_SmallOutput())
+        if not all(map(_is_code_or_number, self._held)) or (self._modules - {home}) & own.keys():
+            raise pickle.PicklingError("it may hold a secret")
 
     def _add_globals(self, function: FunctionType, state: dict[str, Any]) -> None:
         """Each of them is probed by itself."""
 
     def reducer_override(self, value: Any) -> Any:
-        is_code = isinstance(value, ModuleType | FunctionType | type)
+        is_code = isinstance(value, ModuleType | FunctionType | type | _CACHED_FUNCTION)
         module = value.__name__ if isinstance(value, ModuleType) else str((value if is_code else type(value)).__module__)
         package = module.partition(".")[0]
         if package in _FRAMEWORK - {"__main__"} and "cloudpickle" not in module:
             raise _DriverOnlyError
-        if not (is_code or module in self._own or package in {"__main__", "numpy", "pandas", *sys.stdlib_module_names}):
-            raise pickle.PicklingError("it may refer to files or devices of the driver")
-        return super().reducer_override(value)
+        if isinstance(value, CodeType) and _SECRET.search(repr([value.co_consts, value.co_varnames])):
+            raise pickle.PicklingError("it may spell out a secret")
+        is_library = module not in ("__main__", self._home) and (is_code or package in {"numpy", *sys.stdlib_module_names})
+        if not (is_library or isinstance(value, FunctionType)):
+            raise pickle.PicklingError("it may hold a secret, or refer to files or devices of the driver")
+        if (reduced := super().reducer_override(value)) is not NotImplemented and isinstance(value, FunctionType):
+            self._held += [*reduced[2][1]["__globals__"].values(), *(cell.cell_contents for cell in value.__closure__ or ())]
+            self._held += [*(value.__defaults__ or ()), *(value.__kwdefaults__ or {}).values(), *vars(value).values()]
+        return reduced
+
+
+def _is_code_or_number(value: Any) -> bool:
+    """A callable object, such as numpy.sin, counts if its module exports it."""
+    if isinstance(value, Number | ModuleType | FunctionType | type | None):
+        return True
+    return callable(value) and look_up([str(getattr(value, key, "")) for key in ("__module__", "__name__")]) is value
 
 
 def _submodules(package: ModuleType) -> list[ModuleType]:

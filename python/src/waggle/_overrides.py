@@ -9,7 +9,6 @@ from typing import Any
 from pyspark.sql import SparkSession
 
 from waggle._environments import Environment
-from waggle._fingerprints import keeps_state
 from waggle._functions import Bundle
 from waggle._keys import Spelling, as_json, common_override
 from waggle._messages import KEYWORD
@@ -89,7 +88,7 @@ def _entries(reward: Any, environment: Environment, placement: Placement) -> tup
     """Returns the recipe's rewards and environment. With one file, they run in one process, as they do in TRL."""
     own = list(functions(reward).values())
     is_open = placement.process == "auto" and not placement.prefers_script
-    if is_open and (any(map(keeps_state, own)) or need_script(own, placement.environment)):
+    if is_open and need_script(own, placement.environment):
         placement = replace(placement, prefers_script=True)
         print('note: rewards run in this script, because one may keep state (for a mere cache, set reward_process="executors")')
     if not environment.has_code:

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from waggle._fingerprints import mentions, share_results, shares_state
+from waggle._fingerprints import keeps_state, mentions, share_results, shares_state
 from waggle._functions import Pickle, reward_name
 from waggle._params import ArgumentError
 
@@ -22,24 +22,33 @@ def checked(process: Any) -> str:
 
 
 def need_script(functions: Iterable[Any], environment: Sequence[Any]) -> bool:
-    """Returns whether rewards pass results to each other. Only the script calls them in order, with one copy of a variable.
+    """Returns whether rewards keep state or pass results on. Only the script calls them in order, with one copy of a variable."""
+    free = [one for one in functions if not _is_tied(one, environment)]
+    return any(map(keeps_state, free)) or share_results(free)
 
-    Those that are tied to tools or an environment do not count, since they share the process of that code.
-    """
-    free = [one for one in functions if not (environment and (mentions(one, "environments") or shares_state(one, environment)))]
-    return share_results(free)
+
+def _is_tied(function: Any, environment: Sequence[Any]) -> bool:
+    """Returns whether a reward must share the process of tools or an environment, with `fit` as with `submit`."""
+    return bool(environment) and (mentions(function, "environments") or shares_state(function, environment))
 
 
 def check_submitted(process: str, functions: Mapping[str, Any], environment: Sequence[Any]) -> None:
     """Raises ArgumentError if rewards need the script, which a submitted run does not wait for."""
     if process == "script":
         raise ArgumentError('Invalid reward_process: "script" (a submitted run does not wait for its script; use fit)')
-    if process == "auto" and need_script(functions.values(), environment):
+    if process != "auto":
+        return
+    if need_script(functions.values(), environment):
         raise ArgumentError(
-            f"Cannot submit the rewards {', '.join(functions)}: some pass results to each other in a variable, and on the"
-            " executors each has its own copy (use fit, or join them in one function; for a mere cache, set"
-            ' reward_process="executors")'
+            f"Cannot submit the rewards {', '.join(functions)}: some pass results to each other or to later calls in a variable,"
+            ' and each executor has its own copy (use fit; for a mere cache, set reward_process="executors")'
         )
+    for name, function in functions.items():
+        if not _is_tied(function, environment) and Pickle.of(function).warnings:
+            raise ArgumentError(
+                f"Cannot submit the reward {name}: it evaluates code that may use global variables which the executors would"
+                ' lack (use fit, or pass eval a namespace, as in eval(text, {"x": x}))'
+            )
 
 
 @dataclass(frozen=True)
@@ -76,7 +85,7 @@ class Placement:
                 )
             return None
         is_wanted = self.process == "script" or (self.prefers_script and not shares_state(function, self.environment))
-        pickle = Pickle.of(function)
+        pickle = Pickle.of(function, must_be_whole=True)
         if not is_wanted:
             if pickle.failure is None or shares_state(function, self.environment):
                 return None

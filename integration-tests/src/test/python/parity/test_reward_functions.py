@@ -287,7 +287,10 @@ def test_evaluated_code_and_process_pools_find_the_globals_of_a_script(waggle, t
     expression = "math.factorial(3) * RATE + bool(xml.dom.minidom) + ('pyspark' in globals())"
     assert score(waggle, calculator, expression) == 13
     assert score(waggle, pooled, "a") == 7
-    assert "calculator evaluates cannot use the global variables HF_TOKEN, LARGE, LOCK:" in script.stderr
+    assert (
+        "calculator evaluates cannot use the global variables helpers, HF_TOKEN, LARGE, LOCK, Box, boxed, pooled:"
+        in script.stderr
+    )
     assert "confined" not in script.stderr
 
 
