@@ -7,8 +7,11 @@ import org.waggle.common.recipe.yaml.RecipeKeys;
 
 /** The parameters that trackers get: a recipe's keys, without its secrets and without the data that it spells out. */
 final class TrackedParameters {
-    /** A query can hold rows and values anywhere: in literals, in aliases and in comments. */
-    private static final Pattern QUERY = Pattern.compile(".*\\.sql");
+    /**
+     * A query can hold rows and values anywhere: in literals, in aliases and in comments. A model's system message may
+     * have been copied from the rows, by this run or by the one that trained the model.
+     */
+    private static final Pattern TEXT = Pattern.compile(".*\\.(sql|prompts\\.system)");
 
     /** As lists, these keys hold a task's rows or the values of a column. */
     private static final Pattern LISTED = Pattern.compile(".*\\.(prompts|labels|prefixes)");
@@ -27,7 +30,7 @@ final class TrackedParameters {
     }
 
     private static boolean isData(String key, String value) {
-        return (QUERY.matcher(key).matches() && !value.isEmpty())
+        return (TEXT.matcher(key).matches() && !value.isEmpty())
                 || (LISTED.matcher(key).matches() && value.startsWith("["));
     }
 }

@@ -57,6 +57,7 @@ public final class Trackers {
     private final Queue<String> drainMessages = new ConcurrentLinkedQueue<>();
 
     private final List<TrackerQueue> queues;
+    private final TrackedMetrics metrics;
     private final AtomicBoolean isEnded = new AtomicBoolean();
     private final Runnable hook = this::endNow;
     private IntPredicate sampled = number -> false;
@@ -69,10 +70,12 @@ public final class Trackers {
 
         if (recipe.trackers().isEmpty()) {
             queues = List.of();
+            metrics = new TrackedMetrics("");
             return;
         }
         SortedMap<String, String> parameters =
                 TrackedParameters.of(folder.recipe().toString(), folder.readRecipe(storage));
+        metrics = new TrackedMetrics(parameters.getOrDefault("task.label-type", ""));
         TrackedRun run =
                 new TrackedRun(recipe.name(), folder.name(), 0, parameters, new FolderFiles(storage, folder.root()));
         RolloutReader reader = new RolloutReader(new RolloutTable(storage, folder.rollouts()));
@@ -109,7 +112,7 @@ public final class Trackers {
         Deque<TrackedStep> steps = new ArrayDeque<>();
         for (int i = lines.size() - 1; i >= 0; i--) {
             MetricsLine line = lines.get(i);
-            steps.addFirst(new TrackedStep(line.step(), ended, line.numbers()));
+            steps.addFirst(new TrackedStep(line.step(), ended, metrics.of(line.numbers())));
             ended = ended.minusMillis((long) (1e3 * line.number("time/step").orElse(0)));
         }
         steps.forEach(this::show);
@@ -117,7 +120,7 @@ public final class Trackers {
 
     /** Logs a finished step. */
     public void show(MetricsLine line) {
-        show(new TrackedStep(line.step(), Instant.now(), line.numbers()));
+        show(new TrackedStep(line.step(), Instant.now(), metrics.of(line.numbers())));
     }
 
     /** Queues a step's metrics and, for some steps, a few completions. */

@@ -12,7 +12,7 @@ class TrackedParametersTest {
                 task:
                   sql: SELECT * FROM VALUES ('Patient 1') AS rows(prompt)
                   held-out: {name: visits, sql: ''}
-                models: {policy: {prompts: plain}}
+                models: {policy: {prompts: plain}, chat: {prompts: {system: Patient 5 writes.}}}
                 phases:
                   - name: one
                     task: {prompts: [Patient 2, Patient 3]}
@@ -21,12 +21,21 @@ class TrackedParametersTest {
 
         assertThat(TrackedParameters.of("recipe.yaml", recipe))
                 .isEqualTo(Map.of(
-                        "task.sql", "***",
-                        "task.held-out.name", "visits",
-                        "task.held-out.sql", "",
-                        "models.policy.prompts", "plain",
-                        "phases.one.name", "one",
-                        "phases.one.task.prompts", "***",
-                        "phases.one.sampler.labels", "***"));
+                        "task.sql",
+                        "***",
+                        "task.held-out.name",
+                        "visits",
+                        "task.held-out.sql",
+                        "",
+                        "models.policy.prompts",
+                        "plain",
+                        "models.chat.prompts.system",
+                        "***",
+                        "phases.one.name",
+                        "one",
+                        "phases.one.task.prompts",
+                        "***",
+                        "phases.one.sampler.labels",
+                        "***"));
     }
 }

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * The name under which a part of a ground truth is logged. The keys of a map are users' data, which must not reach
- * trackers, and would give each row metrics of its own. So its entries are logged together, under the map's path.
+ * The name under which a part of a ground truth is logged. The keys of a map are users' data, and would give each row
+ * metrics of its own. So its entries are logged together, under the map's path.
  *
  * @param dotted the keys that lead to it; empty for the whole ground truth
  * @param isClosed whether nothing below it gets a name of its own
