@@ -50,7 +50,9 @@ public record ToolError(String tool, int kind, String text, int arguments) {
                 .replaceAll("\\s+", " ");
         // The names of arguments, such as api_key, can read like a fault of the setup.
         boolean isOfSetup = SETUP.matcher(text).find() && !text.contains("argument");
-        if (!isOfSetup && (REJECTION.matcher(text).find() || quotesArgument(text, call))) {
+        // An MCP server names the tool in each error, and a tool may be called validate, or like its argument.
+        String reason = text.replace("tool " + call.name(), "");
+        if (!isOfSetup && (REJECTION.matcher(reason).find() || quotesArgument(reason, call))) {
             return Optional.empty();
         }
         int kind = isOfSetup

@@ -138,4 +138,31 @@ class BrokenToolsTest {
         fail(60, i -> "town" + i, "too far");
         assertGoesOn(USUAL);
     }
+
+    @Test
+    void aLongOutageOfAToolThatUsuallyWorkedStopsTheRun() {
+        call("Oslo", Observation.result("find", "Norway"));
+        fail(191, i -> "town" + i, "Error: Error executing tool find");
+        assertGoesOn(USUAL);
+
+        fail(1, i -> "town", "Error: Error executing tool find");
+
+        assertThatThrownBy(() -> tools.requireNone(USUAL, lines))
+                .hasMessageContainingAll("find no longer works", "192 times", "Error executing tool find");
+    }
+
+    @Test
+    void aLongSeriesProvesNoOutageIfResultsWereRareOrTheCallsAreFew() {
+        fail(9, i -> "town" + i, "wrong guess");
+        call("Oslo", Observation.result("find", "Norway"));
+        assertGoesOn(USUAL);
+        fail(300, i -> "town" + i, "wrong guess");
+        assertGoesOn(USUAL);
+
+        lines.clear();
+        call("Oslo", Observation.result("find", "Norway"));
+        assertGoesOn(USUAL);
+        fail(300, i -> "town" + i % 8, "wrong guess");
+        assertGoesOn(USUAL);
+    }
 }
