@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Encoders;
@@ -91,6 +92,18 @@ class SearchIT {
 
         assertThat(outcome.code()).isEqualTo(2);
         assertThat(outcome.err()).contains(message).doesNotContain("\tat ");
+    }
+
+    @Test
+    void aVerifierGuidesAnEvaluationOnlyIfItIsNamed() {
+        String evaluator = "--set=evaluators={best: {type: search, sampler: {type: best-of-n, channel: '%s'}}}";
+        BiFunction<String, String, Waggle.Outcome> check = (reward, channel) -> Waggle.spark(
+                SharedSpark.MASTER, "check", runs.recipe(), "--set=rewards=" + reward, evaluator.formatted(channel));
+
+        assertThat(check.apply("math", "").err()).contains("evaluators.best.sampler.channel", "pass@n as pass@1");
+        assertThat(List.of(check.apply("math", "math"), check.apply("random", "")))
+                .allSatisfy(
+                        outcome -> assertThat(outcome.code()).as(outcome.err()).isZero());
     }
 
     @Test

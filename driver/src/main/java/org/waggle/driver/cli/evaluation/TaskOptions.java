@@ -197,7 +197,7 @@ final class TaskOptions {
         return settings;
     }
 
-    /** Reads the sampler, if there is one. Only {@code --sampler-reward} guides it, so it never sees the answers. */
+    /** Reads the sampler, if there is one. Only {@code --sampler-reward} guides it, and not the verifier. */
     Optional<Sampler> sampler(RunResolutionContext context, ModelSpec model, SamplingSettings settings) {
         if (!hasSampler()) {
             return Optional.empty();

@@ -2,8 +2,11 @@ package org.waggle.driver.run.resolve;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.waggle.common.data.Attachment;
+import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.DeferredRecipeError;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.resolve.BegunRun;
@@ -18,6 +21,9 @@ import org.waggle.driver.run.preflight.RecipeValidation;
 import org.waggle.driver.train.phase.PhasePlugin;
 import org.waggle.executor.model.DeferredWeights;
 import org.waggle.executor.model.DriverSnapshots;
+import org.waggle.executor.prompt.task.DerivedTask;
+import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.score.BlindGuide;
 
 /**
  * Resolves and validates the recipe of a new run, for commands and DataFrames alike.
@@ -61,9 +67,32 @@ public record TrainingRecipes(RunResolutionContext context, Consumer<Warning> lo
     }
 
     private Recipe checked(Recipe recipe) {
+        requireNamedGuides(recipe);
         context.results().keySet().forEach(name -> UnfinishedRun.refuse(context.storage(), name));
         context.warnings().forEach(logged);
         return recipe;
+    }
+
+    /** A sampler without a channel is guided by the only reward, which must not be one that knows the answers. */
+    private static void requireNamedGuides(Recipe recipe) {
+        boolean hasAnswers = !(DerivedTask.source(recipe.task()) instanceof RowTask rows)
+                || rows.columns().containsKey(RowTask.ANSWER);
+        Set<String> truths = hasAnswers ? Set.of(RowTask.ANSWER) : Set.of();
+        recipe.evaluators().forEach((name, evaluator) -> {
+            if (evaluator
+                            .search()
+                            .filter(sampler -> sampler.usesRewards()
+                                    && sampler.rewardChannel().isEmpty())
+                            .isPresent()
+                    && recipe.rewards().values().stream()
+                            .anyMatch(reward ->
+                                    reward.supports(Attachment.TEXT) && BlindGuide.mayVerify(reward, truths))) {
+                throw RunException.input(
+                        "Missing value: evaluators.%s.sampler.channel (the reward %s can read the ground truth, so a"
+                                + " search that it guides would report pass@n as pass@1; name a reward model or a judge, or this reward if that is intended)",
+                        name, String.join(", ", recipe.rewards().keySet()));
+            }
+        });
     }
 
     /** As {@link #read}, for a run or series that goes on from its own weights, and keeps its unstated values. */

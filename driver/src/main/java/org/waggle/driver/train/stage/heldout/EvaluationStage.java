@@ -37,12 +37,12 @@ import org.waggle.executor.rollout.RolloutWorker;
 import org.waggle.executor.rollout.SingleTurns;
 import org.waggle.executor.rollout.inference.EpisodeRunner;
 import org.waggle.executor.rollout.sampler.PlainSampler;
+import org.waggle.executor.score.BlindGuide;
 import org.waggle.executor.score.ChannelWorker;
 import org.waggle.executor.score.CutAnswers;
 import org.waggle.executor.score.EvaluationWorker;
 import org.waggle.executor.score.EvaluationWorker.Evaluated;
 import org.waggle.executor.score.EvaluationWorker.Measured;
-import org.waggle.executor.score.ScoreWorker;
 import org.waggle.executor.score.environment.PythonEnvironment;
 import org.waggle.executor.score.evaluator.CombinedEvaluator;
 import org.waggle.executor.score.evaluator.EvaluatorTask;
@@ -194,7 +194,7 @@ public final class EvaluationStage {
                 seed,
                 slots.atLeast(sampler.slotsNeeded()),
                 RolloutWorker.ALL_TOKENS,
-                sampler.usesRewards() ? ScoreWorker.summing(channels, sampler.rewardChannel()) : null);
+                sampler.usesRewards() ? BlindGuide.of(channels, sampler.rewardChannel()) : null);
         EvaluationWorker worker =
                 new EvaluationWorker(new Guarded<>("evaluator " + name, evaluator, timeout), channels);
         long problems = Math.min(evaluator.problems(), task.size(evaluator.split(task)));
