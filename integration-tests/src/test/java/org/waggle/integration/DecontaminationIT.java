@@ -225,4 +225,28 @@ class DecontaminationIT {
 
         assertThat(trained(task)).containsExactly("clean");
     }
+
+    @Test
+    void aNodesOwnDatasetLosesWhatTheRunHoldsOut() throws IOException {
+        VllmRuns runs = VllmRuns.in(folder);
+        Path test = Files.writeString(folder.resolve("asked.txt"), "Why?\n");
+        Path shared = Files.writeString(folder.resolve("shared.txt"), "How?\nWhen?\n");
+        Path ofNode = Files.writeString(folder.resolve("own.txt"), "Who?\nWhy?\nWhere?\n");
+        String[] options = {
+            "--set=task={path: '%s', held-out: '%s'}".formatted(shared, test),
+            "--set=nodes={ada: {}, ben: {task: {path: '%s', held-out: 0}}}".formatted(ofNode),
+            "--set=phases.rl.steps=1",
+            "--set=phases.rl.problems=2"
+        };
+
+        Waggle.Outcome trained = runs.train("run", options);
+        Files.writeString(ofNode, "Where?\nWho?\nWhy?\n");
+        Waggle.Outcome resumed = Waggle.spark(
+                SharedSpark.MASTER, "train", "--resume", runs.run("run").root().toString(), "--set=phases.rl.steps=2");
+
+        assertThat(trained.out() + trained.err())
+                .contains("2 to train on, 0 held out, 1 dropped as held out elsewhere");
+        assertThat(resumed.code()).as(resumed.err()).isZero();
+        assertThat(resumed.out() + resumed.err()).doesNotContain("has changed");
+    }
 }

@@ -58,7 +58,8 @@ public record ChangedData(JavaSparkContext spark, RunFolder run, Log log) {
     public List<Warning> warnings(Recipe recipe) {
         List<Warning> found = new ArrayList<>(compare(recipe, recipe.task(), RequiredColumns.of(recipe), run.data()));
         for (String node : recipe.nodes().keySet()) {
-            found.addAll(compare(recipe, recipe.node(node).task(), RequiredColumns.of(recipe), run.data(node)));
+            RequiredColumns required = RequiredColumns.of(recipe).beside(recipe.task());
+            found.addAll(compare(recipe, recipe.node(node).task(), required, run.data(node)));
         }
         for (Recipe part : recipe.parts()) {
             for (PhaseRecipe phase :
@@ -81,13 +82,24 @@ public record ChangedData(JavaSparkContext spark, RunFolder run, Log log) {
             return SnapshotMigration.lacksRepeats(
                             SnapshotManifest.read(storage(), stored).orElseThrow())
                     ? uncompared(rows, "its repeated rows were not stored", "")
-                    : differences(recipe, task, required, stored);
+                    : differences(recipe, task, besideStored(required), stored);
         } catch (RunException e) {
             if (e.kind() == FailureKind.STOPPED) {
                 throw e;
             }
             return uncompared(rows, "cannot be read now", e.marked());
         }
+    }
+
+    /** The stored rows of a node or a phase lack what the run holds out, so the fresh ones must lack it too. */
+    private RequiredColumns besideStored(RequiredColumns required) {
+        Task measured = required.measured();
+        if (measured == null || !Datasets.areAt(storage(), run.data())) {
+            return required;
+        }
+        Path readable = new DriverFiles(spark).readable(run.data());
+        return required.beside(
+                Datasets.opened(spark, measured, null, RequiredColumns.NONE, readable, log.progressOnly()));
     }
 
     private List<Warning> uncompared(RowTask rows, String reason, String detail) {

@@ -81,7 +81,8 @@ public record RequiredColumns(
         return readBy(Consumers.of(rewards));
     }
 
-    private RequiredColumns beside(@Nullable Task other) {
+    /** Returns these requirements for rows that must not ask what another task holds out. */
+    public RequiredColumns beside(@Nullable Task other) {
         return new RequiredColumns(reply, pair, label, training, heldOut, other, consumers);
     }
 

@@ -32,9 +32,10 @@ public final class RunData {
             ModelSpec node = model.spec();
             Task own = opened.node(node.name()).task();
             if (DerivedTask.source(own) instanceof RowTask) {
+                // The recipe's held-out rows evaluate every node.
+                RequiredColumns required = RequiredColumns.of(recipe).beside(opened.task());
                 opened = opened.withNodeTask(
-                        node.name(),
-                        Datasets.opened(spark, own, node, RequiredColumns.of(recipe), folder.data(node.name()), log));
+                        node.name(), Datasets.opened(spark, own, node, required, folder.data(node.name()), log));
             }
         }
         return opened;
