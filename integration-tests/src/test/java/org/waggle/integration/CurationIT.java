@@ -127,4 +127,27 @@ class CurationIT {
         assertThat(out.resolve("summary.json")).content().contains("\"pairs\" : 1");
         assertThat(Curated.tried(dropping, out, rewards).err()).contains("it is not empty");
     }
+
+    @Test
+    void rowsThatAreMarkedAsHeldOutKeepTheirLabels() throws IOException {
+        String row = "{\"prompt\": \"q%d\", \"chosen\": \"x\", \"rejected\": \"r\", \"split\": \"%s\"}";
+        Path data = Files.write(
+                folder.resolve("pairs.jsonl"),
+                List.of(row.formatted(1, "test"), row.formatted(2, "train"), row.formatted(3, "validation")));
+        Path alike = Files.write(folder.resolve("alike.jsonl"), List.of(row.formatted(1, "test")));
+
+        Curated curated = Curated.run(data.toString(), folder.resolve("out"), "--reward", votes("r"));
+
+        assertThat(curated.rows("kept"))
+                .extracting(kept -> kept.path("chosen").asText() + " "
+                        + kept.at("/curation/reason").asText())
+                .containsExactly(
+                        "x the row is held out", "r the reward contradicts the label", "x the row is held out");
+        assertThat(curated.rows("kept").get(0).path("curation").properties())
+                .extracting(field -> field.getValue().asText())
+                .containsExactlyInAnyOrder("kept", "the row is held out", "1.0", "0.0");
+        assertThat(Curated.run(alike.toString(), folder.resolve("all"), "--reward", votes("r"))
+                        .printed())
+                .contains("flipped");
+    }
 }

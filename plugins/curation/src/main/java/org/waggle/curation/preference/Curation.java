@@ -88,7 +88,9 @@ public record Curation(RowTask data, Criteria criteria, boolean flips, int revie
                 .repartitionByRange(
                         Math.max(spark.defaultParallelism(), read.rdd().getNumPartitions()), col(POSITION))
                 .sortWithinPartitions(POSITION)
-                .mapPartitions(new PairScorer(source.reader(), rewards.workers(), verified), Encoders.row(Rows.SCORED));
+                .mapPartitions(
+                        new PairScorer(source.reader(), rewards.workers(), verified, source.obeysMarks()),
+                        Encoders.row(Rows.SCORED));
     }
 
     private CurationSummary written(Dataset<Row> scored, Storage storage, Path folder, VerifiedBroadcast verified) {

@@ -22,6 +22,7 @@ import org.waggle.driver.dataset.reader.RowLocation;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.dataset.validation.ReservedValues;
+import org.waggle.driver.dataset.validation.RowSplit;
 import org.waggle.executor.prompt.task.BadRowAction;
 import org.waggle.executor.prompt.task.RowTask;
 
@@ -82,6 +83,16 @@ record PairReader(
             throw new BadRow("%s", String.valueOf(e.getMessage()));
         }
         return new ReservedValues(settings, required).added(columns, typed, problem, hasTemplate);
+    }
+
+    /** Returns whether a column marks a row that {@link #call} has read as a validation or test row. */
+    boolean isMarked(Row read) {
+        // Spark passes the rows of call on to a filter as they are, without a schema.
+        return Rows.parse(read.getString(Rows.READ.fieldIndex(Rows.COLUMNS))).properties().stream()
+                .filter(column -> settings.heldOut().readsColumn(column.getKey()))
+                .filter(column -> !settings.columns().containsValue(column.getKey()))
+                .anyMatch(column ->
+                        RowSplit.holdsOut(column.getKey(), column.getValue().asText()));
     }
 
     Preference preference(Problem pair) {

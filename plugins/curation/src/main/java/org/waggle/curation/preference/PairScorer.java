@@ -24,8 +24,9 @@ import org.waggle.executor.text.tokenizer.ReservedExtra;
  * Scores the pairs of a partition, from {@link Rows#READ} to {@link Rows#SCORED}, in their order.
  *
  * @param rewards as {@link Criteria#rewards} lists them
+ * @param obeysMarks whether validation and test rows stay unscored, since their labels must not come from a reward
  */
-record PairScorer(PairReader reader, List<ScoreWorker> rewards, VerifiedBroadcast verified)
+record PairScorer(PairReader reader, List<ScoreWorker> rewards, VerifiedBroadcast verified, boolean obeysMarks)
         implements MapPartitionsFunction<Row, Row> {
     private static final int MAIN = 0;
     private static final int GOLD = 1;
@@ -52,15 +53,22 @@ record PairScorer(PairReader reader, List<ScoreWorker> rewards, VerifiedBroadcas
 
     private List<Row> scored(List<Row> rows) {
         Iterator<Row> scored =
-                scoredPairs(rows.stream().filter(Rows::isValid).toList()).iterator();
+                scoredPairs(rows.stream().filter(this::isScored).toList()).iterator();
         List<Row> all = new ArrayList<>();
         for (Row row : rows) {
-            all.add(
-                    Rows.isValid(row)
-                            ? scored.next()
-                            : RowFactory.create(row.getAs(Rows.COLUMNS), false, row.getAs(Rows.FAILURE), null));
+            all.add(isScored(row) ? scored.next() : unscored(row));
         }
         return all;
+    }
+
+    private boolean isScored(Row row) {
+        return Rows.isValid(row) && !(obeysMarks && reader.isMarked(row));
+    }
+
+    private Row unscored(Row row) {
+        boolean isValid = Rows.isValid(row);
+        Double label = isValid ? reader.preference(reader.problem(row)).probability() : null;
+        return RowFactory.create(row.getAs(Rows.COLUMNS), isValid, row.getAs(Rows.FAILURE), null, label);
     }
 
     private List<Row> scoredPairs(List<Row> valid) {
@@ -98,7 +106,7 @@ record PairScorer(PairReader reader, List<ScoreWorker> rewards, VerifiedBroadcas
                 judge.value(),
                 reader.preference(pair).probability(),
                 label);
-        return RowFactory.create(row.getAs(Rows.COLUMNS), true, failure, failure == null ? evidence.row() : null);
+        return RowFactory.create(row.getAs(Rows.COLUMNS), true, failure, failure == null ? evidence.row() : null, null);
     }
 
     /**

@@ -2,6 +2,7 @@ package org.waggle.curation.preference;
 
 import java.util.Map;
 import org.apache.spark.api.java.JavaSparkContext;
+import org.apache.spark.api.java.function.FilterFunction;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Encoders;
 import org.apache.spark.sql.Row;
@@ -21,6 +22,12 @@ import org.waggle.executor.prompt.task.RowTask;
  * @param rows in the schema {@link Rows#READ}
  */
 record PairSource(Dataset<Row> rows, PairReader reader) {
+    /** Returns whether marks hold out rows. As in training, a mark that all rows have tells none apart. */
+    boolean obeysMarks() {
+        PairReader own = reader;
+        return !rows.filter((FilterFunction<Row>) row -> !own.isMarked(row)).isEmpty();
+    }
+
     /** Opens a dataset with the columns that some rewards need. */
     static PairSource open(
             JavaSparkContext spark, RowTask data, Map<String, Reward> rewards, boolean readsConversations) {

@@ -80,10 +80,10 @@ record PairWriter(Rule rule, PairColumns columns, boolean flips, String folder, 
         ObjectNode audit =
                 row.putObject(COLUMN).put("action", decision.action().label()).put("reason", decision.reason());
         Row evidence = scored.getAs(Rows.EVIDENCE);
-        if (evidence == null) {
-            audit.put("error", scored.<String>getAs(Rows.FAILURE));
-        } else {
+        if (evidence != null) {
             Evidence.of(evidence).margins().forEach(audit::put);
+        } else if (decision.action() == Action.DROPPED) {
+            audit.put("error", scored.<String>getAs(Rows.FAILURE));
         }
         new TreeMap<>(decision.targets()).forEach(audit::put);
         (decision.action() == Action.DROPPED ? dropped : kept)
@@ -93,6 +93,10 @@ record PairWriter(Rule rule, PairColumns columns, boolean flips, String folder, 
     }
 
     private Decision decide(Row scored) {
+        Double heldOut = scored.getAs(Rows.HELD_OUT);
+        if (heldOut != null) {
+            return new Decision(Action.KEPT, "the row is held out", rule.unchanged(heldOut));
+        }
         Row evidence = scored.getAs(Rows.EVIDENCE);
         if (evidence == null) {
             boolean isValid = scored.<Boolean>getAs(Rows.VALID);

@@ -21,11 +21,14 @@ final class Rows {
     /** Why the row is invalid or has no score; otherwise null. */
     static final String FAILURE = "failure";
 
-    /** The column of a pair's {@link Evidence}; null if the pair is invalid or has no score. */
+    /** The column of a pair's {@link Evidence}; null if the pair is invalid, held out or has no score. */
     static final String EVIDENCE = "evidence";
 
     /** Column that is true if the row is a valid pair. */
     static final String VALID = "valid";
+
+    /** The probability of a held-out pair's label, which no reward has seen; null for other rows. */
+    static final String HELD_OUT = "held_out";
 
     static final StructType READ =
             new StructType().add(COLUMNS, "STRING").add(TYPED, "STRING").add(FAILURE, "STRING");
@@ -34,7 +37,8 @@ final class Rows {
             .add(COLUMNS, "STRING")
             .add(VALID, "BOOLEAN")
             .add(FAILURE, "STRING")
-            .add(EVIDENCE, Evidence.SCHEMA);
+            .add(EVIDENCE, Evidence.SCHEMA)
+            .add(HELD_OUT, "DOUBLE");
 
     /** A JSON mapper that preserves all digits of numbers, including trailing zeros. */
     private static final ObjectMapper JSON = JsonMapper.builder()

@@ -44,6 +44,11 @@ record StrengthRule(double flipUpTo, double softenUpTo) implements Rule {
         return new Decision(Action.KEPT, "the preference is strong", targets(pair.probability(), strength));
     }
 
+    @Override
+    public Map<String, Double> unchanged(double probability) {
+        return targets(probability, 0);
+    }
+
     private static Map<String, Double> targets(double probability, double strength) {
         return Map.of(RowTask.PROBABILITY, probability, RowTask.MARGIN, Math.max(0, strength));
     }
