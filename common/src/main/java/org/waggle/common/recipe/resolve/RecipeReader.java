@@ -119,6 +119,9 @@ public final class RecipeReader {
         if (!found.isEmpty()) {
             throw new RunException(FailureKind.INPUT, contradictions(source, root, found));
         }
+        if (defaults != null) {
+            new PartFlags(new SettingOverrides(overrides).others()).requireRewardUsed(recipe);
+        }
         Supplier<Recipe> finished = () -> defaults == null ? recipe : defaults.finish(recipe, root);
         requireUsable(use.findError(recipe, finished), root);
         // Last, because it needs the models that the extra check downloads.
@@ -214,12 +217,16 @@ public final class RecipeReader {
             new RecipeMigration(schema).recipe(source, root);
         }
         SettingOverrides settings = new SettingOverrides(overrides);
+        String dataset = PartFlags.dataset(root);
         for (SetOption option : settings.others()) {
             option.applyTo(root, isShort);
             if (isShort) {
                 // The next override may refer to a name that this one introduced.
                 ShortForms.expand(source, root, schema);
             }
+        }
+        if (isShort) {
+            new PartFlags(settings.others()).applyData(root, dataset);
         }
         settings.applyTo(root, schema);
         return root;
