@@ -53,7 +53,7 @@ public record RunFolder(Path root, Path owner) {
         RunStart start = new RunStart(storage, this);
         start.mark();
         // The recipe goes first, since it is what makes the folder a run.
-        Stream.of(recipe(), redactedRecipe(), rawRecipe(), originalRecipe(), placement())
+        Stream.of(recipe(), redactedRecipe(), rawRecipe(), originalRecipe(), placement(), frozenModels())
                 .forEach(storage::delete);
         start.discard();
     }
@@ -240,6 +240,11 @@ public record RunFolder(Path root, Path owner) {
     /** The record of how the recipe's relative paths resolved when the run started. */
     public Path paths() {
         return new Path(owner, "paths.json");
+    }
+
+    /** The fingerprints of the local models that the run uses without training them, such as a reward model. */
+    public Path frozenModels() {
+        return new Path(root, "frozen-models.json");
     }
 
     /** Every sample, as a Parquet table partitioned by step. */

@@ -26,7 +26,8 @@ public record RunResources(JavaSparkContext spark, RunFolder folder) {
      * paths resolved for them.
      *
      * @param finished number of completed steps
-     * @throws org.waggle.common.failure.RunException if an executor cannot read something that the remaining steps need
+     * @throws org.waggle.common.failure.RunException if an executor cannot read something that the remaining steps
+     *     need, or one of their models has been replaced
      */
     public Recipe prepare(Recipe stored, Lengths lengths, int finished) {
         return prepare(stored, new StoredCode(HadoopSettings.storage(spark), folder).read(stored), lengths, finished);
@@ -37,6 +38,8 @@ public record RunResources(JavaSparkContext spark, RunFolder folder) {
         Recipe recipe = new StoredPaths(HadoopSettings.storage(spark), folder).resolve(stored);
         requireFolders(recipe);
         List<PhaseRecipe> remaining = remaining(recipe.phases(), lengths, finished);
+        new FrozenModels(HadoopSettings.storage(spark), folder)
+                .require(stored, remaining(stored.phases(), lengths, finished), finished);
         if (finished > 0 && !remaining.isEmpty()) {
             // The run may be resuming on other machines than those that it began on.
             new ClusterLibraries(spark).require(List.of(recipe.rewards(), recipe.environment(), remaining));
@@ -67,7 +70,7 @@ public record RunResources(JavaSparkContext spark, RunFolder folder) {
         return List.of();
     }
 
-    private static boolean isUsedBy(List<PhaseRecipe> phases, Declared declared) {
+    static boolean isUsedBy(List<PhaseRecipe> phases, Declared declared) {
         return !phases.isEmpty()
                 && declared.owners().stream()
                         .allMatch(owner -> !(owner.getValue() instanceof PhaseRecipe phase) || phases.contains(phase));

@@ -154,6 +154,9 @@ public record ClusterResources(JavaSparkContext spark, Map<String, PythonCode> s
         if (path.map(this::isFolder).orElse(mayBeHubId)) {
             ModelSource source = ModelSource.resolve(storage, new RunFolders(storage).forRecipe(name));
             source.snapshots().forEach(id -> HubShipping.ship(spark, id));
+            if (source.hub().isEmpty()) {
+                new SharedPaths(spark).requireSameWeights(source.path(), role(declared));
+            }
             source.localBase()
                     .ifPresent(base -> new SharedPaths(spark).requireReadable(base, "the base of " + role(declared)));
         }

@@ -2,6 +2,7 @@ package org.waggle.driver.spark.files;
 
 import java.io.File;
 import java.io.Serializable;
+import java.net.URI;
 import java.nio.file.Files;
 import java.util.Optional;
 import java.util.UUID;
@@ -13,6 +14,7 @@ import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.spark.EveryExecutor;
 import org.waggle.driver.spark.HadoopSettings;
+import org.waggle.executor.model.storage.FolderFingerprint;
 
 /** Checks that executors see the driver's local paths. Other file systems are shared by nature. */
 public record SharedPaths(JavaSparkContext spark) {
@@ -93,11 +95,34 @@ public record SharedPaths(JavaSparkContext spark) {
         }
     }
 
-    /** Throws a {@link RunException} that names {@code what} if an executor lacks a file or folder. */
+    /**
+     * Throws a {@link RunException} that names {@code what} if an executor lacks a file or folder, or has other weights
+     * in it.
+     */
     public void requireReadable(Path qualified, String what) {
         lacking(qualified).ifPresent(location -> {
             throw onlyOnDriver(what, location, qualified);
         });
+        requireSameWeights(qualified, what);
+    }
+
+    /** Throws a {@link RunException} that names {@code what} if an executor has other weights in a model's folder. */
+    void requireSameWeights(Path qualified, String what) {
+        if (spark.isLocal() || !isLocal(qualified)) {
+            return;
+        }
+        Storage storage = HadoopSettings.storage(spark);
+        SerializableStorage sent = new SerializableStorage(storage.configuration());
+        URI folder = qualified.toUri();
+        FolderFingerprint.of(storage, qualified)
+                .flatMap(own -> firstFailing(() -> FolderFingerprint.of(sent.open(), new Path(folder))
+                        .map(own::equals)
+                        .orElse(true)))
+                .ifPresent(executor -> {
+                    throw RunException.input(
+                            "Cannot use %s: %s has other weights in %s than the driver (copy the folder there again, or %s)",
+                            what, executor, Storage.shown(qualified), REMEDY);
+                });
     }
 
     /**
