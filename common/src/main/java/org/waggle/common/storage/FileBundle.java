@@ -30,8 +30,10 @@ import java.util.zip.ZipOutputStream;
  * @param sources source code files; an executor uses the copies unless it has identical files at the same paths
  * @param files all regular files that are copied, including the sources
  * @param links entries of the driver's working folder that code may open by a relative name
+ * @param unsent files and folders that code globs, but that do not fit; without them it would find too few files
  */
-public record FileBundle(String key, Path origin, List<Path> sources, List<Path> files, List<Path> links) {
+public record FileBundle(
+        String key, Path origin, List<Path> sources, List<Path> files, List<Path> links, List<Path> unsent) {
     /** Maximum total size of a bundle's files, in bytes. */
     public static final long MAX_BYTES = 64L << 20;
 
@@ -46,6 +48,12 @@ public record FileBundle(String key, Path origin, List<Path> sources, List<Path>
         sources = List.copyOf(sources);
         files = files.stream().distinct().sorted().toList();
         links = links.stream().distinct().sorted().toList();
+        unsent = List.copyOf(unsent);
+    }
+
+    /** Creates a bundle that lacks nothing. */
+    public FileBundle(String key, Path origin, List<Path> sources, List<Path> files, List<Path> links) {
+        this(key, origin, sources, files, links, List.of());
     }
 
     /**

@@ -14,7 +14,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -65,7 +64,8 @@ public final class ReceivedFiles {
      *
      * @param root has the driver's files under their absolute paths, so relative paths between them hold
      * @param origin see {@link FileBundle#origin}
-     * @param hasSameCode whether this machine has the bundle's sources, unchanged, at the driver's paths
+     * @param hasSameCode whether this machine has the bundle's sources, unchanged, at the driver's paths, and no stale
+     *     version of its other files
      */
     public record Copy(Path root, Path origin, boolean hasSameCode) {
 
@@ -152,15 +152,17 @@ public final class ReceivedFiles {
                 extract(zip, entry, root);
             }
             JsonNode index = Json.parse(Files.readAllBytes(root.resolve(FileBundle.INDEX)));
+            Set<Path> sources = new HashSet<>();
+            index.path("sources").forEach(source -> sources.add(Path.of(source.asText())));
+            List<Path> files = originals(zip);
             boolean hasSameCode = true;
-            for (JsonNode source : index.path("sources")) {
-                Path original = Path.of(source.asText());
-                hasSameCode &= Files.isReadable(original)
-                        && Files.mismatch(original, root.resolve(FileBundle.FILES + original)) < 0;
+            for (Path file : files) {
+                hasSameCode &= (!sources.contains(file) && isInUse(file, archive)) || isSame(file, root);
             }
-            if (!hasSameCode) {
-                for (JsonNode source : index.path("sources")) {
-                    linkUnsent(Objects.requireNonNull(new File(source.asText()).getParentFile()), root);
+            if (!hasSameCode && !sources.isEmpty()) {
+                for (Path parent :
+                        files.stream().map(Path::getParent).distinct().toList()) {
+                    linkUnsent(parent.toFile(), root);
                 }
             }
             Copy copy = new Copy(
@@ -178,6 +180,24 @@ public final class ReceivedFiles {
                             .formatted(folder, OneLine.of(e)),
                     e);
         }
+    }
+
+    private static List<Path> originals(ZipFile zip) {
+        return zip.stream()
+                .filter(entry -> entry.getName().startsWith(FileBundle.FILES))
+                .map(entry -> Path.of(entry.getName().substring(FileBundle.FILES.length())))
+                .toList();
+    }
+
+    /** A data file that was written after the archive came is no stale copy, but on shared storage, such as a log. */
+    private static boolean isInUse(Path original, Path archive) {
+        return original.toFile().lastModified() > archive.toFile().lastModified();
+    }
+
+    private static boolean isSame(Path original, Path root) throws IOException {
+        return Files.isRegularFile(original)
+                && Files.isReadable(original)
+                && Files.mismatch(original, root.resolve(FileBundle.FILES + original)) < 0;
     }
 
     private static void extract(ZipFile zip, ZipEntry entry, Path root) throws IOException {

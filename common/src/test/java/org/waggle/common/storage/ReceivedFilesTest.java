@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ReceivedFilesTest {
     @TempDir
@@ -71,6 +74,27 @@ class ReceivedFilesTest {
         assertThat(received.list("waggle-copy-")).hasSize(1);
         assertThat(executor.resolve("words.txt")).hasContent("kept.py");
         assertThat(large).hasContent("not sent");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-60000, sent", "60000, other"})
+    void aStaleDataFileGivesWayToTheSentOneButOneThatIsInUseDoesNot(long laterMillis, String expected)
+            throws IOException {
+        Path code = write("reward.py", "same");
+        Files.createDirectory(driver.resolve("data"));
+        Path words = write("data/words.txt", "sent");
+        write("data/large.bin", "not sent");
+        new FileBundle("reward.py", code, List.of(code), List.of(code, words), List.of()).writeNext(executor);
+        new FileBundle("words.txt", words, List.of(words)).writeNext(executor);
+        Files.setLastModifiedTime(
+                write("data/words.txt", "other"), FileTime.fromMillis(System.currentTimeMillis() + laterMillis));
+        ReceivedFiles received = new ReceivedFiles(executor);
+
+        Path located = received.locate("reward.py").orElseThrow();
+
+        assertThat(located.resolveSibling("data/words.txt")).hasContent(expected);
+        assertThat(located.resolveSibling("data/large.bin")).hasContent("not sent");
+        assertThat(received.locate("words.txt").orElseThrow()).hasContent(expected);
     }
 
     @Test

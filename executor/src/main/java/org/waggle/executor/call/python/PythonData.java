@@ -28,6 +28,7 @@ final class PythonData {
     private final Path workingFolder;
     private final List<Path> sources = new ArrayList<>();
     private final Set<Path> named = new TreeSet<>();
+    private final Set<Path> globbed = new TreeSet<>();
 
     PythonData(Path workingFolder) {
         this.workingFolder = workingFolder;
@@ -41,26 +42,44 @@ final class PythonData {
     /** Records the file paths that appear in source code from a folder. */
     void scan(String code, Path folder) {
         FileReferences references = FileReferences.of("", code);
-        // Unlike Path, File accepts a name that the system's charset cannot encode.
-        references.paths().stream()
-                .flatMap(path -> Stream.of(folder, workingFolder).map(base -> new File(base.toFile(), path)))
-                .filter(File::exists)
-                .forEach(file -> named.add(file.toPath().normalize()));
+        List<Path> folders = new ArrayList<>();
+        for (String path : references.paths()) {
+            // Unlike Path, File accepts a name that the system's charset cannot encode.
+            List<Path> found = Stream.of(folder, workingFolder)
+                    .map(base -> new File(base.toFile(), path))
+                    .filter(File::exists)
+                    .map(file -> file.toPath().normalize())
+                    .toList();
+            named.addAll(found);
+            found.stream().filter(Files::isDirectory).forEach(folders::add);
+            if (!found.isEmpty()
+                    && Pattern.compile("[\"'/]" + Pattern.quote(path) + "/[\\w.-]*\\*")
+                            .matcher(code)
+                            .find()) {
+                globbed.addAll(found);
+            }
+        }
         for (FileReferences.Glob glob : references.globs()) {
-            Stream.of(folder, workingFolder).distinct().forEach(base -> addMatches(base, glob.pattern(), glob.depth()));
+            List<Path> beside = matches(Stream.of(folder, workingFolder), glob);
+            named.addAll(beside);
+            // The pattern is probably meant for a named folder that has matches, and not for a dataset beside the code.
+            List<Path> inNamed = matches(folders.stream(), glob);
+            globbed.addAll(inNamed.isEmpty() ? beside : inNamed);
         }
         if (references.listsOwnFolder()) {
-            addMatches(folder, "*", 1);
+            named.addAll(matches(Stream.of(folder), new FileReferences.Glob("*", 1)));
         }
     }
 
-    private void addMatches(Path folder, String glob, int depth) {
-        Pattern name = Pattern.compile(glob.replace(".", "\\.").replace("*", ".*"));
+    private static List<Path> matches(Stream<Path> folders, FileReferences.Glob glob) {
+        Pattern name = Pattern.compile(glob.pattern().replace(".", "\\.").replace("*", ".*"));
         // The bundle has no room for the last of these, and says so.
-        visibleFiles(folder.toFile(), depth)
-                .filter(file -> name.matcher(file.getName()).matches())
-                .limit(FileBundle.MAX_FILES + 1L)
-                .forEach(file -> named.add(file.toPath()));
+        return folders.distinct()
+                .flatMap(folder -> visibleFiles(folder.toFile(), glob.depth())
+                        .filter(file -> name.matcher(file.getName()).matches())
+                        .limit(FileBundle.MAX_FILES + 1L))
+                .map(File::toPath)
+                .toList();
     }
 
     private static Stream<File> visibleFiles(File entry, int depth) {
@@ -79,6 +98,7 @@ final class PythonData {
      */
     FileBundle bundle(String key, Path origin) {
         Set<Path> files = new TreeSet<>(sources);
+        Set<Path> leftOut = new TreeSet<>();
         Comparator<Path> order = Comparator.comparingLong(
                 path -> Files.isDirectory(path) ? Long.MAX_VALUE : path.toFile().length());
         for (Path path :
@@ -91,6 +111,7 @@ final class PythonData {
             if (small.isPresent() && FileBundle.fits(more)) {
                 files = more;
             } else if (named.contains(path)) {
+                leftOut.add(path);
                 LOG.info("Not sending {}, which {} names: it is too large or unreadable", path, key);
             }
         }
@@ -99,6 +120,10 @@ final class PythonData {
                 .map(path ->
                         workingFolder.resolve(workingFolder.relativize(path).getName(0)))
                 .toList();
-        return new FileBundle(key, origin, sources, List.copyOf(files), links);
+        List<Path> sent = List.copyOf(files);
+        List<Path> unsent = globbed.stream()
+                .filter(path -> !sent.contains(path) && (Files.isRegularFile(path) || leftOut.contains(path)))
+                .toList();
+        return new FileBundle(key, origin, sources, sent, links, unsent);
     }
 }

@@ -7,6 +7,7 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,32 @@ class PythonDataTest {
         assertThat(data.bundle("reward.py", source).files())
                 .map(file -> folder.relativize(file).toString())
                 .containsExactly((expected + " reward.py").split(" "));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        HERE.glob("*.txt")           | large.txt
+        glob.glob("large/*.txt")     | large
+        Path("large").glob("*.txt")  | large/a.txt large/large.txt
+        Path("small").glob("*.txt")  | ``
+        row["large"]                 | ``
+        """)
+    void namesTheGlobbedFilesThatDoNotFit(String code, String expected) throws IOException {
+        for (String name : List.of("a.txt", "large.txt", "large/a.txt", "large/large.txt", "small/a.txt")) {
+            Files.createDirectories(project.resolve(name).getParent());
+            try (RandomAccessFile file =
+                    new RandomAccessFile(project.resolve(name).toFile(), "rw")) {
+                file.setLength(name.endsWith("large.txt") ? FileBundle.MAX_BYTES + 1 : 1);
+            }
+        }
+        Path source = Files.writeString(project.resolve("reward.py"), code);
+        PythonData data = new PythonData(project);
+        data.addSource(source);
+
+        assertThat(data.bundle("reward.py", source).unsent().stream()
+                        .map(file -> project.relativize(file).toString())
+                        .collect(Collectors.joining(" ")))
+                .isEqualTo(expected);
     }
 
     @Test
