@@ -116,7 +116,7 @@ def test_runs_keep_their_own_artifacts_when_a_server_without_heap_exits_and_is_r
     for version in (1, 2):
         with zipfile.ZipFile("library.zip", "w") as library, zipfile.ZipFile("data.zip", "w") as data:
             library.writestr("teamlib/__init__.py", f"VALUE = {version}")
-            data.writestr("hundreds", "300")
+            data.writestr("hundreds", f"{version}00")
         Path("tens").write_text(f"{version}0")
         spark = server.connect()
         for name, kind in {"library.zip": "pyfile", "tens": "file", "data.zip#big": "archive"}.items():
@@ -142,4 +142,4 @@ def test_runs_keep_their_own_artifacts_when_a_server_without_heap_exits_and_is_r
     server.start_again()
     server.connect()
 
-    assert [rewards(run.wait()) for run in runs] == [{311}, {322}]
+    assert [rewards(run.wait()) for run in runs] == [{111}, {222}]

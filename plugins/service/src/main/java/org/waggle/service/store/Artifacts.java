@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.apache.commons.codec.digest.DigestUtils;
@@ -34,6 +35,9 @@ import scala.Tuple3;
 public record Artifacts(SparkSession spark, Path run) {
     /** Tells Python workers that folder's name. */
     private static final String VARIABLE = SessionVariables.PREFIX + "WAGGLE_ARTIFACTS";
+
+    /** Tells them the prefix of the names under which the run's archives are unpacked. */
+    private static final String ARCHIVES_VARIABLE = SessionVariables.PREFIX + "WAGGLE_ARCHIVES";
 
     private static final String FILES = PrivateFolder.ARTIFACTS.prefix() + "/files";
     private static final String ARCHIVES = PrivateFolder.ARTIFACTS.prefix() + "/archives";
@@ -89,15 +93,30 @@ public record Artifacts(SparkSession spark, Path run) {
             add(storage, name + ".zip", name, target -> zip(storage, files, target));
             spark.conf().set(VARIABLE, name);
         }
+        offerArchives(storage);
+    }
+
+    /** An archive is also unpacked under its plain name, by which code may open it in the working folder. */
+    private void offerArchives(Storage storage) {
+        Map<Path, String> hashes = new TreeMap<>();
+        list(storage, new Path(run, ARCHIVES)).stream()
+                .flatMap(folder -> list(storage, folder).stream())
+                .forEach(archive -> hashes.put(archive, hash(storage, List.of(archive))));
+        String contents = hashes.entrySet().stream()
+                .map(archive -> archive.getKey().getParent().getName() + "/" + archive.getValue())
+                .collect(Collectors.joining("/"));
+        String prefix =
+                "waggle-archive-%s-".formatted(DigestUtils.sha256Hex(contents).substring(0, 16));
         Set<Path> present = ofSession().keySet();
-        storage.list(new Path(run, ARCHIVES)).stream()
-                .flatMap(folder -> list(storage, folder.getPath()).stream())
-                .filter(archive -> !present.contains(archive))
-                .forEach(archive -> add(
-                        storage,
-                        hash(storage, List.of(archive)) + archive.getName(),
-                        archive.getParent().getName(),
-                        target -> storage.copy(archive, target)));
+        hashes.forEach((archive, hash) -> {
+            String name = archive.getParent().getName();
+            Storage.FileWriter copy = target -> storage.copy(archive, target);
+            add(storage, prefix + name + "-" + archive.getName(), prefix + name, copy);
+            if (!present.contains(archive)) {
+                add(storage, hash + archive.getName(), name, copy);
+            }
+            spark.conf().set(ARCHIVES_VARIABLE, prefix);
+        });
     }
 
     /** Spark may serve an archive after its run has been deleted, so that must not be a file of the run. */

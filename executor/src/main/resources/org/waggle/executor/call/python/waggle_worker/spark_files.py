@@ -26,9 +26,14 @@ def configure_on_import() -> None:
 def configure(module: ModuleType) -> None:
     module.SparkFiles._root_directory = str(ROOT)
     module.SparkFiles._is_running_on_worker = True
-    module.SparkFiles.get = lambda filename: str(
-        next((own / filename for own in folders() if (own / filename).exists()), ROOT / filename)
-    )
+    module.SparkFiles.get = locate
+
+
+def locate(filename: str) -> str:
+    """Returns the path of an added file. A server's run has its own archives, whose names have a prefix."""
+    archives = [ROOT / f"{prefix}{filename}"] if (prefix := os.environ.get("WAGGLE_ARCHIVES")) else []
+    paths = [*archives, *(own / filename for own in folders())]
+    return str(next((path for path in paths if path.exists()), ROOT / filename))
 
 
 def folders() -> list[Path]:
