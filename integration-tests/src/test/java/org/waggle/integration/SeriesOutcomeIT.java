@@ -53,6 +53,8 @@ class SeriesOutcomeIT {
     @Tag("slice")
     void futureRowsDoNotStallASeriesAndItsOutcomeReportsThemAndTies() throws IOException {
         night(0, "range(12)");
+        // An earlier release left this when it was killed in a start.
+        Files.createDirectories(folder.resolve("series/runs/000002/data/part"));
         JsonNode second = night(0, "range(24)");
         JsonNode idle = night(99, "(SELECT id FROM range(24) UNION ALL SELECT 3)");
 

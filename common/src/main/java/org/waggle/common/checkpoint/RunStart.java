@@ -25,12 +25,13 @@ public record RunStart(Storage storage, RunFolder folder) {
             throw RunException.input(
                     "Cannot start in %s: it is not empty (choose another %s)", folder.root(), Term.RUN_FOLDER.of());
         }
-        storage.makeFolder(folder.root());
         mark();
         deleteWritten();
     }
 
-    void mark() {
+    /** Claims the folder, with any data that it holds. */
+    public void mark() {
+        storage.makeFolder(folder.root());
         storage.replace(markFile(), new byte[0]);
     }
 

@@ -4,6 +4,8 @@ import java.time.Instant;
 import java.util.Optional;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
+import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.checkpoint.RunStart;
 import org.waggle.common.checkpoint.SeriesFolder;
 import org.waggle.common.recipe.ModelRecipe;
 import org.waggle.common.recipe.NewDataRecipe;
@@ -46,12 +48,12 @@ record NextRun(JavaSparkContext spark, Recipe recipe, RecipeTexts texts, SeriesH
                             skipped.isEmpty() ? "" : ", apart from skipped data (" + skipped + ")")));
         }
         Optional<SeriesResult> start = start();
+        RunFolder folder = history.folder().run(history.next());
+        // The series owns this folder, so data in it are left from a start, even if that was not marked.
+        new RunStart(history.storage(), folder).mark();
         Optional<RunSetup.Created> begun = new RunSetup(
                         spark, recipe(start), texts.writer(), Recipe::engine, texts.replies(), log)
-                .of(
-                        history.folder().run(history.next()).root(),
-                        added,
-                        settings().minProblems());
+                .of(folder.root(), added, settings().minProblems());
         begun.ifPresent(
                 run -> RecipeSecrets.store(history.storage(), run.folder().rawRecipe(), texts.given()));
         return begun.isPresent()
