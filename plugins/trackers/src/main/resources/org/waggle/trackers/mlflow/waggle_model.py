@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import functools
 import json
 import os
 import re
 import shutil
 import threading
+from contextlib import suppress
 from importlib import import_module, metadata
 from pathlib import Path
 from typing import Any
@@ -19,6 +21,11 @@ _PART = re.compile(r"""\{\{|}}|\{([^{}"':\s][^{}"':\n]*)}""")
 _CHAT_AS_JSON = re.compile(r'\s*\[\s*\{\s*"(role|content)"')
 # A context or an input of this length is not repeated if the prompt quotes it.
 _QUOTED_CHARACTERS = 24
+# Splits a special token that a message spells. No valid text has half of a surrogate pair.
+_MARK = "\ufdd0\udc00"
+_TEXT_KEYS = ("content", "text", "reasoning_content", "reasoning", "thinking")
+# Data holds the special tokens of reasoning on purpose.
+_OF_REASONING = re.compile(r"(?i)think|thought|reasoning|channel|<\|message\|>")
 
 
 def _load_pyfunc(path: str, model_config: dict[str, Any] | None = None) -> Any:
@@ -48,22 +55,40 @@ class Predictor:
         self._scores = "score" in self._outputs
         self._columns = _settings(folder, "columns").get("task", {}).get("columns", {})
         self._prompt = self._columns.get("prompt") or self._columns.get("messages") or "prompt"
-        limits = _settings(folder, "limits")
-        self._limits = {} if limits.get("episodes") else limits
+        self._limits = _settings(folder, "limits")
+        if self._limits.get("episodes"):
+            raise ValueError("Cannot load the model: it was trained in an environment (run it with waggle.Model.transform)")
         self._tokenizer = import_module("transformers").AutoTokenizer.from_pretrained(folder)
         self._model = _model(folder, config, self._scores)
         stated = _settings(folder, "prompts").get("prompts") or getattr(self._model.config, "waggle_prompts", None)
         self._is_plain = stated in ("plain", {"type": "plain"}) or not self._tokenizer.chat_template
+        self._has_system = isinstance(stated, dict) and bool(stated.get("system"))
+        self._stops = self._tokenizer.convert_ids_to_tokens([self._tokenizer.eos_token_id] if self._scores else self._ends())
+        self._turn_tokens = _turn_tokens(self._tokenizer, self._stops)
         self._turn = threading.Lock()
 
     def predict(self, data: Any, params: dict[str, Any] | None = None) -> Any:
         """Returns a pandas DataFrame with a result for each row, and the reason for a missing one."""
         rows = _as_written([_plain(row) for row in data.to_dict("records")], self._prompt)
+        self._require_trained_parts(rows)
         given = {name: value for name, value in (params or {}).items() if value is not None}
         with self._turn, import_module("torch").inference_mode():
             results = [self._result(row, given) for row in rows]
         frame = type(data)(results, columns=self._outputs, index=data.index if len(rows) == len(data) else None, dtype=object)
         return frame.astype({"score": float}) if self._scores else frame
+
+    def _require_trained_parts(self, rows: list[Row]) -> None:
+        """A conversation holds its own parts, and the input and context of Alpaca's instructions are optional."""
+        if not any(isinstance(_column(row, self._prompt), str) for row in rows):
+            return
+        roles = [] if self._has_system else ["system"]
+        roles += [] if self._prompt.lower() == "instruction" else ["prompt_context", "prompt_input"]
+        columns = [self._columns[role] for role in roles if role in self._columns]
+        if missing := [column for column in columns if all(_column(row, column) is None for row in rows)]:
+            raise ValueError(
+                f"Missing value: the column {', '.join(missing)} (it was part of the model's prompts in training;"
+                " rename a column, or add it with empty strings if the prompts are complete)"
+            )
 
     def _result(self, row: Row, params: dict[str, Any]) -> tuple[Any, str | None]:
         try:
@@ -101,7 +126,23 @@ class Predictor:
         variables = {"plain_prompts": is_text, "add_generation_prompt": not self._scores}
         variables |= _parsed(self._part(row, "chat_template_kwargs")) or {}
         tools = None if is_text else _parsed(self._part(row, "tools")) or None
-        return list(self._tokenizer.apply_chat_template(messages, tools=tools, return_dict=True, **variables)["input_ids"])
+        escaped = [self._escaped(message, message["role"] == "assistant") for message in messages]
+        return _encoded(self._tokenizer, self._tokenizer.apply_chat_template(escaped, tools=tools, tokenize=False, **variables))
+
+    def _escaped(self, value: Any, is_reply: bool) -> Any:
+        """Keeps the texts of a message from ending or forging a turn. Datasets often end a reply with the stop token."""
+        if isinstance(value, dict):
+            return value | {name: self._escaped(value[name], is_reply) for name in _TEXT_KEYS if name in value}
+        if isinstance(value, list):
+            return [self._escaped(item, is_reply) for item in value]
+        if not isinstance(value, str):
+            return value
+        endings = [stop for stop in self._stops if is_reply and stop and value.rstrip().endswith(stop)]
+        end = min(map(value.rindex, endings), default=len(value))
+        text = value[:end]
+        for token in self._turn_tokens:
+            text = text.replace(token, token[0] + _MARK + token[1:])
+        return text + value[end:]
 
     def _part(self, row: Row, role: str) -> Any:
         return _cell(row, self._columns.get(role, role))
@@ -149,6 +190,30 @@ class Predictor:
         ends = [token for token in (declared if isinstance(declared, list) else [declared]) if token is not None]
         own = [token for token in ends if self._decoded([token]) not in self._limits.get("stop", ())]
         return [self._tokenizer.eos_token_id, *own]
+
+
+def _turn_tokens(tokenizer: Any, stops: list[str]) -> list[str]:
+    """Returns the special tokens that stop the model, or that its chat template writes around messages."""
+    frame = ""
+    for roles in ("system user", "user assistant", "user assistant user", "user assistant tool"):
+        chat = [{"role": role, "content": "."} for role in roles.split()]
+        # A template may refuse a role, and a base model has none.
+        with suppress(TypeError, ValueError, import_module("jinja2").TemplateError):
+            frame += tokenizer.apply_chat_template(chat, tokenize=False, add_generation_prompt=roles.endswith("user"))
+    special = [token.content for token in tokenizer.added_tokens_decoder.values() if token.special]
+    return [token for token in special if (token in stops or token in frame) and not _OF_REASONING.search(token)]
+
+
+def _encoded(tokenizer: Any, text: str) -> list[int]:
+    """Tokenizes the pieces between marks. Each follows a context, since a tokenizer may start a text with a space."""
+    encode = functools.partial(tokenizer.encode, add_special_tokens=False)
+    read, *pieces = text.split(_MARK)
+    tokens = list(encode(read))
+    for piece in pieces:
+        pairs = ((encode(context), encode(context + piece)) for context in (read[-64:], "\n", ""))
+        tokens += next(both[len(before) :] for before, both in pairs if both[: len(before)] == before)
+        read += piece
+    return tokens
 
 
 def _sampling(params: dict[str, Any]) -> dict[str, Any]:
@@ -224,6 +289,11 @@ def _cell(row: Row, column: str) -> Any:
         else:
             value = value.get(name) if isinstance(value, dict) else None
     return value
+
+
+def _column(row: Row, column: str) -> Any:
+    """As `_cell`, but a template counts as an empty text, since each row reports the columns that it lacks."""
+    return "" if any(_PART.findall(column)) else _cell(row, column)
 
 
 def _text(value: Any) -> str:
