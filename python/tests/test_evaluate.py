@@ -159,3 +159,10 @@ def test_a_reward_evaluator_scores_typed_predictions(model, table):
     assert waggle.RewardEvaluator("json", inputCol="body").evaluate(predicted.withColumnRenamed("booking", "label")) == (
         pytest.approx((15 + 5 / 2) / 20)
     )
+
+
+def test_rewards_get_no_images_that_the_model_could_not_see(model, table):
+    rows = table.limit(1).selectExpr("*", "'missing.png' AS image")
+
+    assert waggle.evaluate(model, rows).unscored == []
+    assert waggle.RewardEvaluator("exact-match", labelCol="booking").evaluate(model.transform(rows)) == 1

@@ -274,6 +274,18 @@ def test_an_adapter_reads_images_only_if_it_leaves_the_tower_as_it_is(photos, fo
         assert model.transform(photos, max_tokens=1).first().prediction is not None
 
 
+def test_the_rewards_of_an_evaluation_see_the_images(photos, folder):
+    def width(completions, images, **columns):
+        return [shown[0].width for shown in images]
+
+    model = waggle.Model.load(folder).setParams(maxTokens=1)
+
+    rows = waggle.evaluate(model, photos.limit(2), reward=width).rows.collect()
+
+    assert [row.model.scores["width"] for row in rows] == [20, 29]
+    assert waggle.RewardEvaluator(width).evaluate(model.transform(photos.limit(2))) == 24.5
+
+
 def test_a_table_without_the_images_of_training_is_refused(photos, folder, tmp_path):
     model = waggle.Sft(folder, steps=1, batch_size=1).fit(photos, run=tmp_path / "run")
 

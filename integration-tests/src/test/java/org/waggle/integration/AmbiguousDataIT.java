@@ -265,7 +265,8 @@ class AmbiguousDataIT {
                 Files.copy(file, trained.resolve(file.getFileName()));
             }
         }
-        Files.writeString(trained.resolve(SavedSettings.COLUMNS_FILE), StoredPrompts.writeColumns(columns, ""));
+        Files.writeString(
+                trained.resolve(SavedSettings.COLUMNS_FILE), StoredPrompts.writeColumns(columns, Map.of(), ""));
         return new PolicyModel().setSource(trained.toString());
     }
 

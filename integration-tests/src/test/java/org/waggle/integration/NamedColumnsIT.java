@@ -193,7 +193,7 @@ class NamedColumnsIT {
         }
         Files.writeString(
                 model.resolve(SavedSettings.COLUMNS_FILE),
-                StoredPrompts.writeColumns(Map.of("prompt", "body", "answer", "label"), "INT"));
+                StoredPrompts.writeColumns(Map.of("prompt", "body", "answer", "label"), Map.of(), "INT"));
         return model;
     }
 

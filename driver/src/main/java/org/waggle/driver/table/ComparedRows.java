@@ -27,7 +27,7 @@ import org.waggle.driver.table.scorecard.ScoredRow.Fault;
 
 /**
  * Scores the replies of all models to the rows of a partition. An incoming row ends in a struct of the values that the
- * scorer reads, and of each model's text and reason. That is replaced by a struct of the type {@link #RESULT}.
+ * scorer reads, and of each model's text, reason and episode. That is replaced by a struct of the type {@link #RESULT}.
  *
  * @param writers [models]
  */
@@ -106,7 +106,11 @@ record ComparedRows(Broadcast<RowRewards> scorer, Broadcast<List<RowRewards.Writ
         Iterator<Problem> asked = problems.values().iterator();
         List<RowRewards.Reply> replies = written.stream()
                 .map(row -> new RowRewards.Reply(
-                        asked.next(), row.isNullAt(0) ? "" : row.getString(0), row.getString(1), null))
+                        asked.next(),
+                        row.isNullAt(0) ? "" : row.getString(0),
+                        row.getString(1),
+                        null,
+                        row.getString(2)))
                 .toList();
         RowRewards.Writer writer = writers.value().get(model);
         List<ScoredGroup> scored = scorer.value().scored(replies, writer);

@@ -1,15 +1,23 @@
 package org.waggle.driver.table;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
+import org.apache.spark.sql.functions;
 import org.apache.spark.sql.types.Metadata;
 import org.apache.spark.sql.types.MetadataBuilder;
 import org.apache.spark.sql.types.StructField;
+import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
+import org.waggle.common.data.Action;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.StopReason;
 import org.waggle.common.episode.Trajectory;
+import org.waggle.common.storage.Json;
 import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.policy.ReasoningHabit;
 import org.waggle.executor.rollout.OpenedTags;
@@ -22,6 +30,7 @@ final class Ending {
     private static final String CUT = "cut off at the limit of ";
     private static final String IN_REASONING = " inside its reasoning";
     private static final String OPENED = "waggle.opened";
+    private static final String OPENING = "opening";
 
     private Ending() {}
 
@@ -80,5 +89,34 @@ final class Ending {
         return noted.endsInReasoning() == isUnfinished
                 ? noted
                 : noted.with(Completion.ENDS_IN_REASONING, String.valueOf(isUnfinished));
+    }
+
+    /** Returns the transcripts beside a column of completions as JSON; null where a completion ends no episode. */
+    static Column episodes(Dataset<Row> table, String output) {
+        return TableColumns.of(table)
+                .find(output + TableModel.EPISODE)
+                .filter(column -> column.type() instanceof StructType struct
+                        && struct.getFieldIndex(OPENING).isDefined())
+                .map(any -> functions.to_json(TableColumns.column(output + TableModel.EPISODE)))
+                .orElseGet(() -> functions.lit(null).cast("string"));
+    }
+
+    /** Returns the text of a last turn as the completion of its whole episode, given a value of {@link #episodes}. */
+    static Completion inEpisode(Completion text, @Nullable String transcript) {
+        if (transcript == null) {
+            return text;
+        }
+        ObjectNode episode = (ObjectNode) Json.tryParse(transcript).orElseThrow();
+        // A table keeps the opening as a text, because its messages and tools have no fixed type.
+        Json.tryParse(episode.path(OPENING).asText()).ifPresent(opening -> episode.set(OPENING, opening));
+        if (episode.path("turns").isEmpty()) {
+            // Training never scores an episode that failed this early, so rewards rely on a last turn.
+            episode.putArray("turns").add(Json.tree(new Trajectory.Turn(new Action(""), List.of(), Map.of())));
+        }
+        boolean isOver = episode.path("end").asText().equals(Trajectory.End.TERMINATED.toString());
+        StopReason stop = isOver ? text.stop() : StopReason.LENGTH;
+        return new Completion(
+                        text.sample(), text.tokens(), text.text(), text.trace(), stop, text.origin(), text.extra())
+                .with(Completion.EPISODE, episode.toString());
     }
 }

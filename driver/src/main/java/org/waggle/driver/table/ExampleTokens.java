@@ -55,7 +55,7 @@ public final class ExampleTokens {
         Tokenizer own = TokenizerCache.prompts(files, plain).tokenizer();
         prompts = TokenizerCache.prompts(TokenizerEdits.applied(files, eosToken, chatTemplate, own), plain);
         reader = new TrlReader(
-                Table.ofRows(columns, 0, BadRowAction.DROP),
+                Table.ofRows(columns, Map.of(), 0, BadRowAction.DROP),
                 rules,
                 new RequiredColumns(true, false, false, new TreeMap<>(), new TreeMap<>()));
     }

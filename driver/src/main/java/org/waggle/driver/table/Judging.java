@@ -1,8 +1,10 @@
 package org.waggle.driver.table;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.Dataset;
@@ -12,19 +14,19 @@ import org.jspecify.annotations.Nullable;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.message.Term;
 import org.waggle.driver.dataset.format.DatasetFormats;
-import org.waggle.driver.dataset.format.InferenceRows;
 import org.waggle.driver.dataset.label.LabelType;
 import org.waggle.driver.dataset.source.LabelColumn;
 import org.waggle.driver.dataset.source.Source;
 import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.rollout.inference.InferenceModel;
 
 /**
  * What all models of a {@link TableComparison} are measured against.
  *
- * @param roles the columns that the rewards read
+ * @param reading how the rewards read a row
  * @param label the type of the column with the role of the answer; null if there is no label
  */
-record Judging(Map<String, String> roles, @Nullable LabelType label, TextRewards rewards) {
+record Judging(RowReading reading, @Nullable LabelType label, TextRewards rewards) {
     /**
      * Takes the label and the rewards that the user has stated, or else those of the models.
      *
@@ -33,26 +35,34 @@ record Judging(Map<String, String> roles, @Nullable LabelType label, TextRewards
     static Judging of(TableComparison stated, List<Contender> models, Dataset<Row> table) {
         TableColumns columns = TableColumns.of(table);
         String label = stated.label().isEmpty() ? learned(models, columns, stated.reward()) : stated.label();
-        Map<String, String> roles = roles(stated, models, table, label);
         JavaSparkContext spark =
                 JavaSparkContext.fromSparkContext(table.sparkSession().sparkContext());
         TextRewards rewards = stated.reward().isBlank()
-                ? models.stream()
-                        .map(model -> TextRewards.ofRun(spark, model.run()))
-                        .reduce(TextRewards.NONE, TextRewards::plus)
+                ? TextRewards.NONE
                 : TextRewards.of(spark, TextRewards.read(spark, stated.reward()));
+        // The first run with rewards decides how rows are read, because its rewards were written for that.
+        List<Contender> rewarded = new ArrayList<>();
+        for (Contender model : stated.reward().isBlank() ? models : List.<Contender>of()) {
+            TextRewards own = TextRewards.ofRun(spark, model.run());
+            rewards = rewards.plus(own);
+            if (!own.declared().isEmpty()) {
+                rewarded.add(model);
+            }
+        }
+        RowReading reading = reading(
+                stated, Stream.concat(rewarded.stream(), models.stream()).toList(), table, label);
         if (!label.isEmpty()) {
-            LabelType type = DatasetFormats.hasChoices(roles)
+            LabelType type = DatasetFormats.hasChoices(reading.roles())
                     ? new LabelType(DataTypes.StringType)
                     : type(models, table, columns.any(label).path());
-            return new Judging(roles, type, rewards.comparing(type));
+            return new Judging(reading, type, rewards.comparing(type));
         }
         if (rewards.declared().isEmpty()) {
             throw RunException.input(
                     "Missing value: %s or %s (no model has learned a label, and none is named by a run with rewards)",
                     Term.LABEL_COLUMN.of(), Term.REWARD_OPTION.of());
         }
-        return new Judging(roles, null, rewards);
+        return new Judging(reading, null, rewards);
     }
 
     /** Returns the table's column of the labels that the models have learned; empty if the rewards must do. */
@@ -77,28 +87,20 @@ record Judging(Map<String, String> roles, @Nullable LabelType label, TextRewards
         return present.stream().findFirst().orElse("");
     }
 
-    private static Map<String, String> roles(
+    private static RowReading reading(
             TableComparison stated, List<Contender> models, Dataset<Row> table, String label) {
         TableColumns columns = TableColumns.of(table);
         String input = Stream.concat(Stream.of(stated.input()), models.stream().map(model -> model.ownInput(columns)))
                 .filter(name -> !name.isEmpty())
                 .findFirst()
                 .orElse("");
-        Map<String, String> roles = new TableRoles(columns)
-                .inferredFrom(table, input, label)
+        return models.stream()
+                .map(model -> RowReading.of(model.model().model()))
+                .reduce((first, later) -> first.plus(later, columns))
+                .flatMap(trained -> trained.ofRewards(table, input, label))
                 .orElseThrow(() -> RunException.input(
                         "Cannot infer which column is the prompt: the table has %s (name it with %s)",
                         String.join(", ", table.columns()), Term.INPUT_COLUMN.of()));
-        // A run's rewards find their columns under the roles that these had in training.
-        for (Contender model : models) {
-            model.model().model().columns().forEach((role, column) -> {
-                boolean isReply = role.equals(RowTask.TEXT) || InferenceRows.COMPLETIONS.contains(role);
-                if (RowTask.reachesRewards(role) && !isReply && columns.has(column) && !roles.containsValue(column)) {
-                    roles.putIfAbsent(role, column);
-                }
-            });
-        }
-        return roles;
     }
 
     private static LabelType type(List<Contender> models, Dataset<Row> table, String label) {
@@ -111,11 +113,32 @@ record Judging(Map<String, String> roles, @Nullable LabelType label, TextRewards
                 .type(table, TableColumns.of(table).encoded(Stream.of(label), Source.Selection.WITH_ROLE));
     }
 
-    /** Returns a model that predicts labels, if there are any. It keeps a type that it has learned. */
-    TableModel predicting(TableModel model) {
-        return label == null || !model.model().labelType().isEmpty()
-                ? model
-                : model.labelled(Objects.requireNonNull(roles.get(RowTask.ANSWER)), label);
+    /** Returns the columns that the rewards read, by role. */
+    Map<String, String> roles() {
+        return reading.roles();
+    }
+
+    /**
+     * Returns a model that predicts labels, if there are any. It keeps a type that it has learned. A model without
+     * columns of its own takes those of the trained ones, so that all are asked the same questions.
+     */
+    TableModel predicting(Contender contender, List<Contender> all, TableColumns table) {
+        TableModel opened = contender.model();
+        InferenceModel model = opened.model();
+        boolean borrows = !contender.isTrained()
+                && contender.input().isEmpty()
+                && all.stream().anyMatch(Contender::isTrained);
+        RowReading own = borrows ? reading : RowReading.of(model);
+        String type = model.labelType();
+        if (label != null && type.isEmpty()) {
+            // As the answer, the label stays out of the prompts.
+            Map<String, String> labelled = new TreeMap<>(own.roles());
+            labelled.put(RowTask.ANSWER, Objects.requireNonNull(roles().get(RowTask.ANSWER)));
+            own = own.with(labelled, table);
+            type = label.ddl();
+        }
+        return new TableModel(
+                opened.key(), model.reading(own.roles(), own.extract(), type), opened.writtenMillis(), opened.slots());
     }
 
     /** Returns the rewards to report. For a label without parts, its own would repeat the accuracy. */

@@ -25,7 +25,8 @@ record RewardSum(BigDecimal total, long rows, String failure) implements Seriali
     /**
      * Adds up the rewards of a partition, or returns its first failure that the user can fix.
      *
-     * @param rows each has the struct that the scorer reads, the completion, its reason and the index of its sample
+     * @param rows each has the struct that the scorer reads, the completion, its reason, the index of its sample and
+     *     its episode
      * @param output names the column of completions
      */
     static RewardSum of(Iterator<Row> rows, RowRewards scorer, RowRewards.Writer writer, String output) {
@@ -49,7 +50,8 @@ record RewardSum(BigDecimal total, long rows, String failure) implements Seriali
             if (row.isNullAt(1)) {
                 throw new BadRow("column '%s' is null%s", output, row.isNullAt(2) ? "" : ": " + row.getString(2));
             }
-            return new RowRewards.Reply(scorer.problem(values), row.getString(1), row.getString(2), row.getString(3));
+            return new RowRewards.Reply(
+                    scorer.problem(values), row.getString(1), row.getString(2), row.getString(3), row.getString(4));
         } catch (BadRow e) {
             throw unscored(
                     scorer.decoder().tryDecode(values).map(Object::toString).orElseGet(values::toString), e.marked());

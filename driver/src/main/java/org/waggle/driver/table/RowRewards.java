@@ -3,6 +3,7 @@ package org.waggle.driver.table;
 import static org.apache.spark.sql.functions.struct;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import java.io.Serializable;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,7 @@ import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.jspecify.annotations.Nullable;
+import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.ScoredGroup;
@@ -27,6 +29,7 @@ import org.waggle.common.recipe.RewardRecipe;
 import org.waggle.common.spi.Composer;
 import org.waggle.driver.dataset.format.DatasetFormats;
 import org.waggle.driver.dataset.format.InferenceRows;
+import org.waggle.driver.dataset.image.RowImages;
 import org.waggle.driver.dataset.label.LabelType;
 import org.waggle.driver.dataset.reader.RowDecoder;
 import org.waggle.driver.dataset.schema.BadRow;
@@ -90,12 +93,14 @@ record RowRewards(
      *
      * @param reason why it is unfinished; null if it is finished
      * @param sample its index among the row's samples; null if they have none
+     * @param episode a value of {@link Ending#episodes}
      */
     record Reply(
             Problem problem,
             String text,
             @Nullable String reason,
-            @Nullable String sample) {}
+            @Nullable String sample,
+            @Nullable String episode) {}
 
     /**
      * Sends the executors a scorer for a table without the models' columns.
@@ -103,21 +108,18 @@ record RowRewards(
      * @throws RunException if a reward needs a ground truth, and no column has that role
      */
     static Sent of(
-            Dataset<Row> table,
-            Map<String, String> columnRoles,
-            TextRewards rewards,
-            Composer composer,
-            @Nullable LabelType label) {
+            Dataset<Row> table, RowReading reading, TextRewards rewards, Composer composer, @Nullable LabelType label) {
         TableColumns columns = TableColumns.of(table);
         RequiredColumns required = RequiredColumns.NONE.with(rewards.declared());
-        Map<String, String> roles = new TreeMap<>(columnRoles);
-        roles.remove(RowTask.IMAGES);
+        Map<String, String> roles = reading.roles();
         new TableRoles(columns).requireAnswer(roles, required);
         Source.Encoded source =
                 columns.encoded(roles.values().stream(), required.consumers().selection());
+        Column values = struct(source.columns().toArray(Column[]::new));
+        RowDecoder decoder = NamedClasses.of(source.decoder(), roles, required, ClassLabels.of(table.schema()));
         RowRewards scorer = new RowRewards(
-                NamedClasses.of(source.decoder(), roles, required, ClassLabels.of(table.schema())),
-                TableRoles.rows(roles, true, new PromptRecipe.Plain()),
+                reading.withImages(decoder, table),
+                prompts(reading, table.select(values), decoder),
                 required,
                 ScoreWorker.of(
                         new RewardRecipe(rewards.bound(), composer), REWARD_SECONDS, FailedReward.STOP, new Seed(0)),
@@ -125,7 +127,20 @@ record RowRewards(
         return new Sent(
                 Transfers.broadcast(
                         JavaSparkContext.fromSparkContext(table.sparkSession().sparkContext()), scorer),
-                struct(source.columns().toArray(Column[]::new)));
+                values);
+    }
+
+    /** A column in which no value matches its expression holds the extracted parts, as another benchmark's may. */
+    private static InferenceRows prompts(RowReading reading, Dataset<Row> values, RowDecoder decoder) {
+        InferenceRows all = reading.rows(true, new PromptRecipe.Plain());
+        Map<String, String> matched = new TreeMap<>(all.extract());
+        matched.keySet()
+                .removeIf(role -> values.javaRDD()
+                        .filter(row -> decoder.tryDecode(row.getStruct(0))
+                                .filter(json -> all.matches(json, role))
+                                .isPresent())
+                        .isEmpty());
+        return new InferenceRows(all.prompt(), all.parts(), matched, all.hasTemplate(), all.prefills());
     }
 
     /**
@@ -139,8 +154,9 @@ record RowRewards(
             if (!prompts.prompt().isEmpty()) {
                 RowValues.present(json, prompts.prompt());
             }
+            prompts.requireMatches(json);
             RowTask settings = prompts.settings(json);
-            Problem plain = prompts.problem(json);
+            Problem plain = new RowImages(json).addedTo(prompts.problem(json));
             Problem labelled =
                     new Problem(plain.id(), plain.prompt(), plain.chat(), answer(json, plain), plain.extra());
             Problem read = ReservedValues.withColumns(required, settings, json, decoder.typed(values), labelled);
@@ -162,7 +178,8 @@ record RowRewards(
         if (read.answer().isBlank()) {
             throw new BadRow("column '%s' is empty", column);
         }
-        return DatasetFormats.hasChoices(prompts.parts()) ? read.answer() : label.text(value, column);
+        JsonNode extracted = prompts.extract().containsKey(RowTask.ANSWER) ? new TextNode(read.answer()) : value;
+        return DatasetFormats.hasChoices(prompts.parts()) ? read.answer() : label.text(extracted, column);
     }
 
     /**
@@ -185,7 +202,8 @@ record RowRewards(
         // Seeds a reward by content, so that scores do not depend on partitions.
         int ordinal = (reply.problem().id() + reply.text() + reply.sample()).hashCode() & Integer.MAX_VALUE;
         Group text = scorer.group(ordinal, reply.problem(), List.of(reply.text()), Map.of());
-        return text.with(List.of(Ending.restored(text.completions().get(0), reply.reason(), opened)));
+        Completion ended = Ending.restored(text.completions().get(0), reply.reason(), opened);
+        return text.with(List.of(Ending.inEpisode(ended, reply.episode())));
     }
 
     /** Returns the message of a failure that the user can fix, which a retry would only repeat. Throws any other. */

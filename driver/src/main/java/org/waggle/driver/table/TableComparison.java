@@ -64,7 +64,7 @@ public record TableComparison(String reward, String label, String input, List<St
                 by.stream().map(name -> Slicing.of(columns, name)).distinct().toList();
         Judging judging = Judging.of(this, models, table);
         Composer sum = TextRewards.sum(judging.rewards().declared());
-        RowRewards.Sent scorer = RowRewards.of(table, judging.roles(), judging.rewards(), sum, judging.label());
+        RowRewards.Sent scorer = RowRewards.of(table, judging.reading(), judging.rewards(), sum, judging.label());
         // Planning checks a model's columns and settings, so no model fails after another has generated.
         InferenceHints.sentTo(
                 repeated -> {},
@@ -100,7 +100,8 @@ public record TableComparison(String reward, String label, String input, List<St
                     model.source(),
                     () -> TableInputs.of(
                             TableColumns.of(table),
-                            judging.predicting(model.model()).model(),
+                            judging.predicting(model, models, TableColumns.of(table))
+                                    .model(),
                             prompts));
         }
         return rows.heldOut(judging.roles().values());
@@ -134,7 +135,8 @@ public record TableComparison(String reward, String label, String input, List<St
     private Dataset<Row> generated(List<Contender> models, int index, Judging judging, Dataset<Row> rows) {
         Contender contender = models.get(index);
         boolean isInstructed = !contender.isTrained() || models.stream().allMatch(Contender::isTrained);
-        TableModel model = judging.predicting(contender.model()).instructed(isInstructed ? instruction : "");
+        TableModel model = judging.predicting(contender, models, TableColumns.of(rows))
+                .instructed(isInstructed ? instruction : "");
         return contender.generation().of(model, rows, prompts(models, index, judging, rows), output(index));
     }
 
@@ -165,7 +167,8 @@ public record TableComparison(String reward, String label, String input, List<St
         List<RowRewards.Writer> writers = new ArrayList<>();
         for (int index = 0; index < models.size(); index++) {
             StructField texts = texts(rows, index);
-            read.add(struct(col(texts.name()), col(output(index) + TableModel.REASON)));
+            read.add(struct(
+                    col(texts.name()), col(output(index) + TableModel.REASON), Ending.episodes(rows, output(index))));
             writers.add(new RowRewards.Writer(
                     models.get(index).model().model().spec().files(), Ending.opened(texts)));
         }

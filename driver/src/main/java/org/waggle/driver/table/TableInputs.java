@@ -7,24 +7,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
-import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.types.ArrayType;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.driver.dataset.format.InferenceRows;
-import org.waggle.driver.dataset.image.ImageRows;
 import org.waggle.driver.dataset.label.LabelType;
 import org.waggle.driver.dataset.reader.RowDecoder;
-import org.waggle.driver.dataset.source.MediaReferences;
 import org.waggle.driver.dataset.source.Source;
 import org.waggle.driver.dataset.source.TableSchemaInference;
 import org.waggle.driver.dataset.validation.RequiredColumns;
-import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.prompt.image.ImageProcessor;
@@ -145,7 +140,7 @@ record TableInputs(
         PromptRecipe prefills = required.consumers().openEpisodes()
                 ? new PromptRecipe.Plain()
                 : model.spec().prompts();
-        return TableRoles.rows(roles, hasTemplate(model), prefills);
+        return reading().rows(hasTemplate(model), prefills);
     }
 
     /**
@@ -164,7 +159,7 @@ record TableInputs(
                 .map(label ->
                         LabelTexts.of(source.decoder(), table.schema(), label, LabelType.parse(model.labelType())))
                 .orElse(source.decoder());
-        RowDecoder decoder = readsImages(model) ? withImages(texts, rows.sparkSession()) : texts;
+        RowDecoder decoder = reading().withImages(texts, rows);
         return new Encoded(rows.select(col("*"), struct(source.columns().toArray(Column[]::new))), decoder);
     }
 
@@ -173,10 +168,7 @@ record TableInputs(
         return !model.labelType().isEmpty() && table.areSame(roles.getOrDefault(RowTask.ANSWER, ""), column);
     }
 
-    private RowDecoder withImages(RowDecoder decoder, SparkSession spark) {
-        Map<String, String> columns = new TreeMap<>(roles);
-        // Types do not show that a column of text holds conversations as JSON.
-        Optional.ofNullable(roles.get(RowTask.PROMPT)).ifPresent(column -> columns.put(RowTask.MESSAGES, column));
-        return new ImageRows(decoder, columns, MediaReferences.ofTable(HadoopSettings.storage(spark), table.schema()));
+    private RowReading reading() {
+        return RowReading.of(model).with(roles, table);
     }
 }

@@ -30,7 +30,6 @@ import org.waggle.common.recipe.resolve.CompletionLimits;
 import org.waggle.common.spi.Sampler;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.format.InferenceRows;
-import org.waggle.driver.dataset.label.LabelType;
 import org.waggle.driver.dataset.scan.InferenceProgress;
 import org.waggle.driver.dataset.source.Source;
 import org.waggle.driver.dataset.unread.ColumnName;
@@ -165,11 +164,6 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
                         slots);
     }
 
-    /** Returns the model as if it had learned the labels in a column, which thus stays out of its prompts. */
-    TableModel labelled(String column, LabelType type) {
-        return new TableModel(key, model.labelled(column, type.ddl()), writtenMillis, slots);
-    }
-
     /** Returns the model's context length in tokens. */
     public int contextLength() {
         return model.spec().text().maxPositions();
@@ -208,7 +202,7 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
         TableColumns result = columns.withOutput(output, DataTypes.StringType);
         Dataset<Row> rows = sampled(
                 table, inputs, requests, result.withSamples(output, draws), new RowCompletions(requests, settings));
-        return finished(rows, output);
+        return finished(rows, output, inputs);
     }
 
     /**
@@ -243,7 +237,7 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
                 .withColumn(
                         output + EPISODE,
                         functions.from_json(TableColumns.column(output + EPISODE), ResultSchemas.transcript()));
-        return finished(rows, output);
+        return finished(rows, output, inputs);
     }
 
     /**
@@ -280,11 +274,12 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
                 requests(table, inputs, own, required, !sampler.ignoresSeed() && isRandom(sampler.settings()));
         StructType result = columns.withOutput(output, DataTypes.StringType).withSamples(output, draws);
         Dataset<Row> rows = sampled(table, inputs, requests, result, new RowSearch(requests, prepared.withCode()));
-        return finished(rows, output);
+        return finished(rows, output, inputs);
     }
 
-    private Dataset<Row> finished(Dataset<Row> rows, String output) {
-        Dataset<Row> texts = Ending.withOpened(rows, output, model.spec());
+    private Dataset<Row> finished(Dataset<Row> rows, String output, TableInputs inputs) {
+        Dataset<Row> texts =
+                RowReading.of(model).notedIn(Ending.withOpened(rows, output, model.spec()), output, inputs);
         return TypedPredictions.of(model).map(typed -> typed.in(texts, output)).orElse(texts);
     }
 

@@ -64,9 +64,7 @@ public record TableRewards(String reward, String prediction, String input, Strin
         String named = label.isEmpty() && isTyped && columns.has(USUAL_LABEL) ? USUAL_LABEL : label;
         RowRewards.Sent sent = RowRewards.of(
                 given,
-                new TableRoles(columns)
-                        .inferredFrom(given, input, named)
-                        .orElseThrow(new TableRoles(columns)::noPrompt),
+                RowReading.of(texts).ofRewards(given, input, named).orElseThrow(new TableRoles(columns)::noPrompt),
                 rewards,
                 composer,
                 isTyped ? LabelType.of(output.dataType(), "predictionCol") : declared(columns));
@@ -75,7 +73,8 @@ public record TableRewards(String reward, String prediction, String input, Strin
                 sent.values(),
                 TableColumns.column(texts.name()),
                 optional(table, output.name() + TableModel.REASON),
-                optional(table, output.name() + TableModel.SAMPLE));
+                optional(table, output.name() + TableModel.SAMPLE),
+                Ending.episodes(table, output.name()));
         Broadcast<RowRewards> scorer = sent.scorer();
         String name = output.name();
         return RewardSum.mean(Transfers.collect(rows.javaRDD()

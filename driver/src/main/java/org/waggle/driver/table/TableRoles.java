@@ -11,9 +11,9 @@ import java.util.stream.Stream;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.resolve.NamedColumns;
 import org.waggle.driver.dataset.format.InferenceRows;
+import org.waggle.driver.dataset.format.TrainedRoles;
 import org.waggle.driver.dataset.source.ReadingModel;
 import org.waggle.driver.dataset.source.TableSchemaInference;
 import org.waggle.driver.dataset.validation.RequiredColumns;
@@ -55,7 +55,7 @@ record TableRoles(TableColumns table) {
      * @param label the column of ground truths; empty to infer it
      * @return empty if no column is recognized as the prompt
      */
-    Optional<SortedMap<String, String>> inferredFrom(Dataset<Row> rows, String input, String label) {
+    private Optional<SortedMap<String, String>> inferredFrom(Dataset<Row> rows, String input, String label) {
         return inferred(input, label, named -> TableSchemaInference.columns(rows, PATH, ReadingModel.naming(named)));
     }
 
@@ -90,10 +90,71 @@ record TableRoles(TableColumns table) {
      * @param trained the columns of the model's training by role; empty if they are unknown
      */
     SortedMap<String, String> of(String input, Map<String, String> trained, boolean hasTemplate) {
-        Optional<String> usual = prompt(trained).filter(table::has);
-        SortedMap<String, String> roles = inferred(input.isEmpty() ? usual.orElse("") : input);
+        return over(inferred(orUsual(input, trained)), trained, hasTemplate);
+    }
+
+    private String orUsual(String input, Map<String, String> trained) {
+        return input.isEmpty() ? prompt(trained).filter(table::has).orElse("") : input;
+    }
+
+    /**
+     * As {@link #of}, for rewards. Like training, it reads the table's rows where types do not decide.
+     *
+     * @param label the column of ground truths; empty for that of training, or else to infer it
+     * @return empty if no column is recognized as the prompt
+     */
+    Optional<SortedMap<String, String>> ofRewards(
+            Dataset<Row> rows, String input, String label, Map<String, String> trained) {
+        Map<String, String> known = new TreeMap<>(trained);
+        known.entrySet().removeIf(role -> !isPrompt(role.getKey()) && !table.has(role.getValue()));
+        String prompt = orUsual(input, trained);
+        String answer = known.getOrDefault(RowTask.ANSWER, "");
+        boolean isKnown = !answer.isEmpty() && (label.isEmpty() || table.areSame(label, answer));
+        if (!isKnown && !label.isEmpty()) {
+            known.entrySet()
+                    .removeIf(role -> !isPrompt(role.getKey())
+                            && (table.areSame(role.getValue(), label)
+                                    || RowTask.ANSWER.equals(role.getKey())
+                                    || TrainedRoles.isNumbering(role.getKey())));
+        }
+        Optional<SortedMap<String, String>> detected;
+        try {
+            detected = inferredFrom(rows, prompt, label);
+        } catch (RunException e) {
+            if (!isKnown) {
+                throw e;
+            }
+            // The rows of a small table may not show how its answers count their choices.
+            detected = Optional.of(inferred(prompt));
+        }
+        return detected.map(roles -> known.isEmpty() ? roles : over(roles, completed(known, roles), true));
+    }
+
+    /** Returns the trained roles with the detected ones that rewards must not lose to them. */
+    private Map<String, String> completed(Map<String, String> trained, Map<String, String> detected) {
+        Map<String, String> known = new TreeMap<>(trained);
+        Map<String, String> numbering = new TreeMap<>(detected);
+        String answer = known.getOrDefault(RowTask.ANSWER, "");
+        numbering
+                .entrySet()
+                .removeIf(role -> !TrainedRoles.isNumbering(role.getKey()) || !table.areSame(role.getValue(), answer));
+        if (!numbering.isEmpty()) {
+            // These answers may count from another number than those of training.
+            known.keySet().removeIf(TrainedRoles::isNumbering);
+            known.putAll(numbering);
+        }
+        // What SFT has imitated is still the ground truth of a later reward.
+        known.remove(RowTask.COMPLETION, detected.get(RowTask.ANSWER));
+        Optional.ofNullable(detected.get(RowTask.IMAGES))
+                .ifPresent(column -> known.putIfAbsent(RowTask.IMAGES, column));
+        return known;
+    }
+
+    private SortedMap<String, String> over(
+            SortedMap<String, String> roles, Map<String, String> trained, boolean hasTemplate) {
         String prompt = prompt(roles).orElseThrow();
-        boolean isUsual = usual.filter(column -> table.areSame(column, prompt)).isPresent();
+        boolean isUsual =
+                prompt(trained).filter(column -> table.areSame(column, prompt)).isPresent();
         if (isUsual) {
             roles.keySet()
                     .removeIf(role -> RowTask.isPromptPart(role)
@@ -104,13 +165,15 @@ record TableRoles(TableColumns table) {
         if (isUsual && trained.keySet().stream().noneMatch(TableRoles::isPrompt) && isPair(known)) {
             roles.keySet().removeIf(TableRoles::isPrompt);
         } else {
-            known.values().removeIf(column -> table.areSame(column, prompt));
+            // With extract, the trained prompt's column may also hold the answer or other parts.
+            known.entrySet()
+                    .removeIf(role -> table.areSame(role.getValue(), prompt)
+                            && (!isUsual || InferenceRows.COMPLETIONS.contains(role.getKey())));
         }
-        roles.values().removeIf(column -> known.values().stream().anyMatch(other -> table.areSame(column, other)));
+        roles.entrySet()
+                .removeIf(role -> !isPrompt(role.getKey())
+                        && known.values().stream().anyMatch(other -> table.areSame(role.getValue(), other)));
         roles.putAll(known);
-        if (isUsual && table.areSame(trained.getOrDefault(RowTask.TEXT, ""), prompt)) {
-            roles.put(RowTask.TEXT, prompt);
-        }
         return usable(roles, hasTemplate);
     }
 
@@ -135,13 +198,6 @@ record TableRoles(TableColumns table) {
     /** As {@link #prompt}, but empty for an implicit prompt. */
     static String ownPrompt(Map<String, String> roles) {
         return roles.getOrDefault(RowTask.PROMPT, roles.getOrDefault(RowTask.MESSAGES, ""));
-    }
-
-    /** Returns the reader of rows whose columns have these roles. */
-    static InferenceRows rows(Map<String, String> roles, boolean hasTemplate, PromptRecipe prefills) {
-        Map<String, String> parts = new TreeMap<>(roles);
-        parts.keySet().removeIf(TableRoles::isPrompt);
-        return new InferenceRows(ownPrompt(roles), parts, hasTemplate, prefills);
     }
 
     /** Validates that a column has the reference answers, if a reward needs them. */

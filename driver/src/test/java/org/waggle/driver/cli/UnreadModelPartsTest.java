@@ -74,7 +74,8 @@ class UnreadModelPartsTest {
     @Test
     void generateContinuesTheTextOfAModelThatWasTrainedOnDocuments() throws IOException {
         Files.writeString(
-                model.resolve(SavedSettings.COLUMNS_FILE), StoredPrompts.writeColumns(Map.of("prompt", "text"), ""));
+                model.resolve(SavedSettings.COLUMNS_FILE),
+                StoredPrompts.writeColumns(Map.of("prompt", "text"), Map.of(), ""));
 
         assertThat(generated("3 + 4")).isEqualTo(generated("--prompt=3 + 4"));
     }

@@ -122,6 +122,11 @@ public record SavedSettings(Storage storage, Path folder) {
         return ofTask(StoredPrompts::columns).orElse(Map.of());
     }
 
+    /** Returns the expressions that extracted a part of those columns, by role. */
+    public Map<String, String> extract() {
+        return ofTask(StoredPrompts::extract).orElse(Map.of());
+    }
+
     /** Returns the Spark type of the labels that the model has learned, as DDL; empty for none. */
     public String labelType() {
         return ofTask(StoredPrompts::labelType).orElse("");

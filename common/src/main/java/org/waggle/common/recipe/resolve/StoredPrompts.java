@@ -19,6 +19,7 @@ import org.waggle.common.spi.ComponentRegistry;
 /** Reads and writes the prompt settings of a trained model, without needing the components of its recipe. */
 public final class StoredPrompts {
     private static final String KEY = "prompts";
+    private static final String EXTRACT = "extract";
     private static final String LABEL_TYPE = "label-type";
 
     private StoredPrompts() {}
@@ -92,20 +93,32 @@ public final class StoredPrompts {
         return columns;
     }
 
+    /** Returns {@code task.extract} of a recipe, by role; empty if it has none. */
+    public static Map<String, String> extract(String source, String yaml) {
+        return columns(YamlPath.at(RecipeReader.parsed(source, yaml), "task." + EXTRACT));
+    }
+
     /** Returns {@code task.label-type} of a recipe; empty if it has none. */
     public static String labelType(String source, String yaml) {
         return YamlPath.text(RecipeReader.parsed(source, yaml), "task." + LABEL_TYPE);
     }
 
-    /** Returns the YAML that {@link #columns} and {@link #labelType} parse. */
-    public static String writeColumns(Map<String, String> columns, String labelType) {
-        Map<String, Object> quoted = new TreeMap<>();
-        columns.forEach((role, column) -> quoted.put(role, new YamlNode.Scalar(column, true, "")));
-        Map<String, Object> task = new TreeMap<>(Map.of("columns", quoted));
+    /** Returns the YAML that {@link #columns}, {@link #extract} and {@link #labelType} parse. */
+    public static String writeColumns(Map<String, String> columns, Map<String, String> extract, String labelType) {
+        Map<String, Object> task = new TreeMap<>(Map.of("columns", quoted(columns)));
+        if (!extract.isEmpty()) {
+            task.put(EXTRACT, quoted(extract));
+        }
         if (!labelType.isEmpty()) {
             task.put(LABEL_TYPE, new YamlNode.Scalar(labelType, true, ""));
         }
         return YamlText.of(Map.of("task", task));
+    }
+
+    private static Map<String, Object> quoted(Map<String, String> texts) {
+        Map<String, Object> quoted = new TreeMap<>();
+        texts.forEach((role, text) -> quoted.put(role, new YamlNode.Scalar(text, true, "")));
+        return quoted;
     }
 
     private static String modelOf(YamlNode recipe, String section, String name) {

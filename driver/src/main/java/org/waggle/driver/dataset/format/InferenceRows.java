@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.Serializable;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -26,10 +27,16 @@ import org.waggle.executor.text.tokenizer.ReservedExtra;
  * @param prompt column with a text or a conversation, whose final assistant turn is not part of the prompt; empty for
  *     pairs with an implicit prompt
  * @param parts the columns of all other roles, such as the system message
+ * @param extract the expressions of training, by role. A value that does not match is taken to be extracted already
  * @param hasTemplate whether text prompts go through a chat template
  * @param prefills the model's prompt settings, whose variables may ask to continue a final assistant turn
  */
-public record InferenceRows(String prompt, Map<String, String> parts, boolean hasTemplate, PromptRecipe prefills)
+public record InferenceRows(
+        String prompt,
+        Map<String, String> parts,
+        Map<String, String> extract,
+        boolean hasTemplate,
+        PromptRecipe prefills)
         implements Serializable {
     /**
      * The default column name of each column role that a chat template always reads, whatever dataset the model was
@@ -50,6 +57,11 @@ public record InferenceRows(String prompt, Map<String, String> parts, boolean ha
     public static final Set<String> COMPLETIONS = Set.of(RowTask.COMPLETION, RowTask.CHOSEN, RowTask.REJECTED);
 
     private static final String NO_TEXT = "no text";
+
+    /** A reader of whole values. */
+    public InferenceRows(String prompt, Map<String, String> parts, boolean hasTemplate, PromptRecipe prefills) {
+        this(prompt, parts, Map.of(), hasTemplate, prefills);
+    }
 
     /** A completion to score, and the problem that it answers. */
     public record Reply(Problem problem, String text) {}
@@ -173,6 +185,30 @@ public record InferenceRows(String prompt, Map<String, String> parts, boolean ha
 
     /** Returns the task settings with which training would read the row as this reader does. */
     public RowTask settings(JsonNode row) throws BadRow {
+        Map<String, String> matching = new TreeMap<>(extract);
+        matching.keySet().removeIf(role -> !matches(row, role));
+        return settings(row, matching);
+    }
+
+    /** Returns whether a row has a value for a role, and that matches the role's expression. */
+    public boolean matches(JsonNode row, String role) {
+        try {
+            RoleValues values = new RoleValues(settings(row, extract), row);
+            values.text(role);
+            return !RowValues.isEmpty(values.value(role));
+        } catch (BadRow e) {
+            return false;
+        }
+    }
+
+    /** Rejects a row with a value that does not match its expression, as training does. */
+    public void requireMatches(JsonNode row) throws BadRow {
+        for (String role : extract.keySet()) {
+            new RoleValues(settings(row, extract), row).text(role);
+        }
+    }
+
+    private RowTask settings(JsonNode row, Map<String, String> expressions) throws BadRow {
         boolean isText = !prompt.isEmpty() && !value(row).isArray() && !RowMessages.isConversation(value(row));
         Map<String, String> columns = new TreeMap<>(parts);
         if (isText
@@ -184,7 +220,9 @@ public record InferenceRows(String prompt, Map<String, String> parts, boolean ha
         if (!prompt.isEmpty()) {
             columns.put(isText ? RowTask.PROMPT : RowTask.MESSAGES, prompt);
         }
-        return Table.ofRows(columns, Integer.MAX_VALUE, BadRowAction.REFUSE);
+        Map<String, String> applied = new TreeMap<>(expressions);
+        applied.keySet().retainAll(columns.keySet());
+        return Table.ofRows(columns, applied, Integer.MAX_VALUE, BadRowAction.REFUSE);
     }
 
     private JsonNode value(JsonNode row) throws BadRow {
@@ -194,7 +232,9 @@ public record InferenceRows(String prompt, Map<String, String> parts, boolean ha
     }
 
     private InferenceRows with(Map<String, String> others) {
-        return new InferenceRows(prompt, others, hasTemplate, prefills);
+        Map<String, String> kept = new TreeMap<>(extract);
+        kept.keySet().removeIf(role -> !Objects.equals(parts.get(role), others.get(role)));
+        return new InferenceRows(prompt, others, kept, hasTemplate, prefills);
     }
 
     private Map<String, String> without(Set<String> roles) {

@@ -127,7 +127,8 @@ public record TrainedRoles(Schema schema, Map<String, String> trained) {
                 .anyMatch(path -> path.strip().equalsIgnoreCase(column.strip()));
     }
 
-    private static boolean isNumbering(String role) {
+    /** Returns whether a role says how the answers in its column name the choices. */
+    public static boolean isNumbering(String role) {
         return role.startsWith(AnswerChoices.NUMBERED_FROM);
     }
 

@@ -43,22 +43,28 @@ public record Table(
     }
 
     /** Returns the settings for decoding rows that the caller supplies. An invalid row is refused. */
-    public static Table ofRows(Map<String, String> columns, int maxTokens, BadRowAction tooLong) {
-        return whole("rows", "", columns, maxTokens, tooLong);
+    public static Table ofRows(
+            Map<String, String> columns, Map<String, String> extract, int maxTokens, BadRowAction tooLong) {
+        return whole("rows", "", columns, extract, maxTokens, tooLong);
     }
 
     /** Returns a table or query that is read whole: without a held-out split or a length limit. */
     public static Table whole(String name, String sql, Map<String, String> columns) {
-        return whole(name, sql, columns, 0, BadRowAction.REFUSE);
+        return whole(name, sql, columns, Map.of(), 0, BadRowAction.REFUSE);
     }
 
     private static Table whole(
-            String name, String sql, Map<String, String> columns, int maxTokens, BadRowAction tooLong) {
+            String name,
+            String sql,
+            Map<String, String> columns,
+            Map<String, String> extract,
+            int maxTokens,
+            BadRowAction tooLong) {
         return new Table(
                 name,
                 sql,
                 columns,
-                Map.of(),
+                extract,
                 new HeldOut.Share(0),
                 maxTokens,
                 tooLong,

@@ -28,7 +28,6 @@ import org.waggle.executor.model.export.ServingFiles;
 import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.policy.OpenPolicy;
 import org.waggle.executor.model.unread.GenerationSettings;
-import org.waggle.executor.prompt.task.RowTask;
 
 /**
  * A model that is ready to be opened for inference, in this process or on an executor.
@@ -36,6 +35,7 @@ import org.waggle.executor.prompt.task.RowTask;
  * @param model its files and prompt settings
  * @param precision type of its weights and activations
  * @param columns the columns of its training data by role; empty if they are unknown
+ * @param extract the expressions that extracted a part of those columns, by role
  * @param labelType the Spark type of the labels that it has learned, as DDL; empty for none
  * @param limits where its completions ended in training; null if that is unknown
  * @param isCheckpoint whether it was read from a run's folder, where it has the generation settings of its base
@@ -44,6 +44,7 @@ public record InferenceModel(
         Model model,
         Precision precision,
         Map<String, String> columns,
+        Map<String, String> extract,
         String labelType,
         @Nullable CompletionLimits limits,
         boolean isCheckpoint)
@@ -83,7 +84,7 @@ public record InferenceModel(
     public Map<String, String> trainingFiles() {
         Map<String, String> files = new TreeMap<>();
         if (!columns.isEmpty()) {
-            files.put(SavedSettings.COLUMNS_FILE, StoredPrompts.writeColumns(columns, labelType));
+            files.put(SavedSettings.COLUMNS_FILE, StoredPrompts.writeColumns(columns, extract, labelType));
         }
         Optional.ofNullable(limits).ifPresent(known -> files.put(SavedSettings.LIMITS_FILE, known.write()));
         return files;
@@ -133,20 +134,18 @@ public record InferenceModel(
 
     /** Overrides the precision. */
     public InferenceModel in(Precision other) {
-        return new InferenceModel(model, other, columns, labelType, limits, isCheckpoint);
+        return new InferenceModel(model, other, columns, extract, labelType, limits, isCheckpoint);
     }
 
     /** Returns a copy with another quantization; AUTO keeps the current quantization. */
     public InferenceModel in(Quantization other) {
         return new InferenceModel(
-                QuantizedModels.of(model, other), precision, columns, labelType, limits, isCheckpoint);
+                QuantizedModels.of(model, other), precision, columns, extract, labelType, limits, isCheckpoint);
     }
 
-    /** Returns a copy that predicts the labels in a column, whose type is given as DDL. */
-    public InferenceModel labelled(String column, String type) {
-        Map<String, String> all = new TreeMap<>(columns);
-        all.put(RowTask.ANSWER, column);
-        return new InferenceModel(model, precision, all, type, limits, isCheckpoint);
+    /** Returns a copy that reads rows as if it had been trained with these columns, expressions and type of labels. */
+    public InferenceModel reading(Map<String, String> roles, Map<String, String> expressions, String type) {
+        return new InferenceModel(model, precision, roles, expressions, type, limits, isCheckpoint);
     }
 
     /** Passes text prompts to the model without a chat template. */
@@ -156,7 +155,7 @@ public record InferenceModel(
 
     /** Overrides the prompt format. */
     public InferenceModel with(PromptRecipe prompts) {
-        return new InferenceModel(model.with(prompts), precision, columns, labelType, limits, isCheckpoint);
+        return new InferenceModel(model.with(prompts), precision, columns, extract, labelType, limits, isCheckpoint);
     }
 
     /**
