@@ -214,6 +214,45 @@ class OrdinaryTablesIT {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "split, train/train/validate/test, '10 to train on, 5 held out'",
+        "split, trn/trn/val/tst, '10 to train on, 5 held out'",
+        "split, train/restval/dev/devtest, '10 to train on, 5 held out'",
+        "split, trainval/trainval/trainval/test, '15 to train on, 5 held out'",
+        "fold, 0/1/2/test, '15 to train on, 5 held out'",
+        "subset, math/code/train/bus, '18 to train on, 2 held out'",
+        "category, training/testing/billing/billing, '18 to train on, 2 held out'"
+    })
+    void rowsAreSplitByMarksThatCanBePlaced(String column, String marks, String counts) throws IOException {
+        assertThat(shownWithMarks(column, marks)).contains(counts);
+        assertThat(data.refusals()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "split, train/train/tune/test, marked as \"tune\" would",
+        "split, fit/fit/tune/test, marked as \"fit\" or \"tune\" would",
+        "set, train/train/val/final, marked as \"final\" would",
+        "usage, train/train/tune/test, all its rows would"
+    })
+    void anUnknownMarkBesideKnownOnesStopsARun(String column, String marks, String reason) throws IOException {
+        shownWithMarks(column, marks);
+
+        assertThat(data.refusals()).singleElement().asString().contains(column + " seems to mark splits", reason);
+    }
+
+    private String shownWithMarks(String column, String marks) throws IOException {
+        String[] each = marks.split("/", -1);
+        String task = data.file(
+                "a.jsonl",
+                IntStream.range(0, 20)
+                        .mapToObj(i ->
+                                "{'question':'Add %d.','answer':'%d','%s':'%s'}".formatted(i, i, column, each[i % 4]))
+                        .toArray(String[]::new));
+        return data.shown(task, "sft", "task.columns={prompt: question, answer: answer}", "task.held-out=marked");
+    }
+
     @Test
     void aFlagThatHasARoleMarksNoRows() throws IOException {
         String task = marked("is_test", "true", "false");

@@ -28,9 +28,9 @@ public record SplitName(String name) {
 
     /** The standard splits, each with its keywords. */
     public enum Kind {
-        TRAIN("train|training"),
-        VALIDATION("validation|valid|dev|val"),
-        TEST("test|testing|eval|evaluation|holdout");
+        TRAIN("train|training|trn|restval"),
+        VALIDATION("validation|validate|valid|dev|val"),
+        TEST("test|testing|tst|devtest|eval|evaluation|holdout");
 
         private final Pattern keywords;
 

@@ -3,6 +3,7 @@ package org.waggle.driver.dataset.unread;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.Serializable;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.waggle.driver.dataset.schema.ColumnPath;
@@ -15,8 +16,9 @@ import org.waggle.driver.dataset.schema.Schema;
  * @param counts the number of rows with each trait that any has
  * @param first the first value
  * @param other the first value that differs from it; empty if there is none
+ * @param unplaced the first two values that name no split
  */
-record ColumnContent(String path, long rows, Map<Trait, Long> counts, String first, String other)
+record ColumnContent(String path, long rows, Map<Trait, Long> counts, String first, String other, List<String> unplaced)
         implements Serializable {
     private static final String NONE = "none";
 
@@ -24,20 +26,28 @@ record ColumnContent(String path, long rows, Map<Trait, Long> counts, String fir
     static ColumnContent of(String path, JsonNode value, ReadTexts read) {
         Map<Trait, Long> counts = new EnumMap<>(Trait.class);
         Trait.of(path, value, read).forEach(trait -> counts.put(trait, 1L));
-        return new ColumnContent(path, 1, counts, Quote.of(Schema.typed(value)), "");
+        String quoted = Quote.of(Schema.typed(value));
+        boolean isPlaced = counts.containsKey(Trait.TRAIN) || counts.containsKey(Trait.HELD_OUT);
+        return new ColumnContent(path, 1, counts, quoted, "", isPlaced ? List.of() : List.of(quoted));
     }
 
     ColumnContent and(ColumnContent later) {
         Map<Trait, Long> sums = new EnumMap<>(counts);
         later.counts.forEach((trait, count) -> sums.merge(trait, count, Long::sum));
         String differing = later.first.equals(first) ? later.other : later.first;
-        return new ColumnContent(path, rows + later.rows, sums, first, varies() ? other : differing);
+        List<String> two = Stream.concat(unplaced.stream(), later.unplaced.stream())
+                .distinct()
+                .limit(2)
+                .toList();
+        return new ColumnContent(path, rows + later.rows, sums, first, varies() ? other : differing, two);
     }
 
     /** A mark or a weight that only some of the table's rows have tells those from the others. */
     ColumnContent among(long allRows) {
         boolean isMark = Stream.of(Trait.VERDICT, Trait.SPLIT, Trait.WEIGHT).anyMatch(this::isAlways);
-        return isMark && !varies() && rows < allRows ? new ColumnContent(path, rows, counts, first, NONE) : this;
+        return isMark && !varies() && rows < allRows
+                ? new ColumnContent(path, rows, counts, first, NONE, unplaced)
+                : this;
     }
 
     /** Whether its one value marks some of the rows. */

@@ -23,17 +23,31 @@ record SplitMarks(HeldOut rule) {
         return unread.stream()
                 .filter(column -> !rule.splitsByHash() && column.varies() && marksSplits(column))
                 .findFirst()
-                .map(column -> WarningKind.AMBIGUOUS_COLUMN.of(
-                        "column %s seems to mark splits, with values such as %s, but all its rows would be trained on (%s)"
-                                .formatted(column.shown(), column.sample(), remedy)));
+                .map(column ->
+                        WarningKind.AMBIGUOUS_COLUMN.of("column %s seems to mark splits, %s would be trained on (%s)"
+                                .formatted(column.shown(), trained(column), remedy)));
+    }
+
+    private String trained(ColumnContent column) {
+        return isRead(column) && column.count(Trait.HELD_OUT) > 0
+                ? "but not all its values name one, so the rows marked as " + String.join(" or ", column.unplaced())
+                : "with values such as %s, but all its rows".formatted(column.sample());
+    }
+
+    private boolean isRead(ColumnContent column) {
+        return rule.readsColumn(ColumnPath.root(column.path()));
     }
 
     private boolean marksSplits(ColumnContent column) {
         String name = ColumnPath.leaf(column.path());
         long training = column.count(Trait.TRAIN);
-        boolean areKnown = training + column.count(Trait.HELD_OUT) == column.rows();
-        if (rule.readsColumn(ColumnPath.root(column.path()))) {
-            return HeldOut.Marked.namesSplits(column.path()) && !areKnown && column.count(Trait.HELD_OUT) == 0;
+        long heldOut = column.count(Trait.HELD_OUT);
+        int unknown = column.unplaced().size();
+        boolean hasBothSides = training > 0 && heldOut > 0 && column.count(Trait.SPLIT) > 0;
+        if (isRead(column)) {
+            // If no row is marked for training, the only other name beside the held-out rows must mean that.
+            boolean isRestTrained = training == 0 && heldOut > 0 && unknown == 1;
+            return unknown > 0 && (HeldOut.Marked.namesSplits(column.path()) ? !isRestTrained : hasBothSides);
         }
         // Without training rows, dev and test are more likely environments.
         if (column.isAlways(Trait.SPLIT)) {
@@ -42,6 +56,7 @@ record SplitMarks(HeldOut rule) {
         return column.isAlways(Trait.BINARY)
                 ? HeldOut.Marked.flaggedSplit(name).isPresent()
                         || DOUBTFUL_FLAG.matcher(name).matches()
-                : areKnown && training > 0 && training < column.rows();
+                : (unknown == 0 && training > 0 && heldOut > 0)
+                        || (unknown == 1 && hasBothSides && column.isUsual(Trait.TRAIN));
     }
 }

@@ -9,6 +9,7 @@ import java.util.regex.Pattern;
 import org.waggle.driver.dataset.layout.SplitName;
 import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.executor.prompt.task.DataFormat;
+import org.waggle.executor.prompt.task.HeldOut;
 
 /** What one value of an unread column may be. */
 enum Trait {
@@ -42,7 +43,7 @@ enum Trait {
     /** As a file's name, it would mean a validation or test split, as {@code PublicTest} does. */
     HELD_OUT,
     /** It names a split, and nothing else. */
-    SPLIT("train(ing)?|val(id(ation)?)?|dev|test(ing)?|eval(uation)?|h[eo]ld[-_ ]?out"),
+    SPLIT("train(ing)?|trn|val(id(ate|ation)?)?|dev|(dev)?test|testing|tst|eval(uation)?|h[eo]ld[-_ ]?out"),
     /** It is bytes, or the name of an image. */
     IMAGE,
     /** It is a number that seems to say how much its row counts. */
@@ -52,7 +53,7 @@ enum Trait {
     private static final Pattern STAMP =
             Pattern.compile("\\d{4}-\\d\\d-\\d\\d([T ]\\S+)?|\\p{XDigit}{8}[\\p{XDigit}-]{8,}|[a-z][a-z0-9]*://\\S+");
 
-    /** A text of more characters is no mark of a split. */
+    /** A text of more characters is no mark of a split, unless the name of its column says so. */
     private static final int MARK_LENGTH = 32;
 
     private final Pattern words;
@@ -73,8 +74,8 @@ enum Trait {
         List<String> added =
                 texts.stream().filter(text -> !isFlag && !read.has(text)).toList();
         List<Wording> wordings = added.stream().map(Wording::of).toList();
-        Optional<SplitName.Kind> split =
-                value.asText().length() > MARK_LENGTH ? Optional.empty() : new SplitName(value.asText()).kind();
+        boolean mayMark = value.asText().length() <= MARK_LENGTH || HeldOut.Marked.namesSplits(path);
+        Optional<SplitName.Kind> split = mayMark ? new SplitName(value.asText()).kind() : Optional.empty();
         Set<Trait> traits = EnumSet.allOf(Trait.class);
         traits.removeIf(trait -> !switch (trait) {
             case ADDED -> !added.isEmpty();
