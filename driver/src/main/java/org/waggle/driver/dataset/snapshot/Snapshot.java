@@ -30,6 +30,7 @@ import org.waggle.driver.dataset.snapshot.SnapshotManifest.Part;
 import org.waggle.driver.dataset.source.DataFiles;
 import org.waggle.driver.dataset.source.DataOrigin;
 import org.waggle.driver.dataset.source.DataOrigins;
+import org.waggle.driver.dataset.source.QueriedRollouts;
 import org.waggle.driver.dataset.source.Source;
 import org.waggle.driver.dataset.validation.DataRules;
 import org.waggle.driver.dataset.validation.MisspeltColumns;
@@ -192,7 +193,9 @@ public record Snapshot(
         return writeData(folder, trained, before);
     }
 
-    private SnapshotManifest writeFiles(Storage storage, Path folder, DataOrigin trained, List<String> before) {
+    private SnapshotManifest writeFiles(Storage storage, Path folder, DataOrigin given, List<String> before) {
+        DataOrigin trained =
+                QueriedRollouts.guarded(given, settings, required.consumers().phases());
         List<DataOrigin> heldOut = origins().heldOut(settings);
         List<DataOrigin> all =
                 Stream.concat(Stream.of(trained), heldOut.stream()).toList();

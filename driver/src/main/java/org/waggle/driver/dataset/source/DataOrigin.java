@@ -46,10 +46,16 @@ public sealed interface DataOrigin {
      * A table or query result, whose storage only Spark knows.
      *
      * @param folder the table folder that has the rows, if the recipe names one
+     * @param losses what the rows lack of the data that they are computed from
      */
-    record Rows(Dataset<Row> rows, Optional<ConnectedTable> folder) implements DataOrigin {
+    record Rows(Dataset<Row> rows, Optional<ConnectedTable> folder, List<Warning> losses) implements DataOrigin {
         /** A size of at least this many bytes means that Spark has no estimate. */
         private static final long KNOWN = 1L << 45;
+
+        /** Creates an origin without losses. */
+        public Rows(Dataset<Row> rows, Optional<ConnectedTable> folder) {
+            this(rows, folder, List.of());
+        }
 
         /** Creates the origin of a query's rows. */
         public Rows(Dataset<Row> rows) {
@@ -63,7 +69,7 @@ public sealed interface DataOrigin {
 
         @Override
         public List<Warning> warnings() {
-            return folder.map(ConnectedTable::warnings).orElse(List.of());
+            return folder.map(ConnectedTable::warnings).orElse(losses);
         }
 
         /**

@@ -102,7 +102,7 @@ public record PhaseTasks(
 
     /**
      * Returns the query with its {@code chat} column in use, if it selects one, even if {@code columns} does not list
-     * it. Logs a hint if the rollouts have conversations but the query omits that column.
+     * it.
      */
     private Query withChat(PhaseRecipe phase, Query query, String rollouts) {
         if (!query.columns().containsKey(RowTask.PROMPT)
@@ -110,13 +110,9 @@ public record PhaseTasks(
                 || Datasets.areAt(storage, folder.dataOfPhase(phase.name()))) {
             return query;
         }
-        if (List.of(rows(Query.over(rollouts, query.sql())).columns()).contains(RowTask.CHAT)) {
-            return query.withChat();
-        }
-        if (!rows(rollouts).where("chat <> ''").isEmpty()) {
-            log.warn(QueryChats.warning(phase));
-        }
-        return query;
+        return List.of(rows(Query.over(rollouts, query.sql())).columns()).contains(RowTask.CHAT)
+                ? query.withChat()
+                : query;
     }
 
     /** Only the result names the run's folder, because a query may draw rows by a hash of their conversations. */

@@ -51,7 +51,7 @@ public final class QueryChats {
         return losesChat ? Optional.of(warning(phase)) : Optional.empty();
     }
 
-    static Warning warning(PhaseRecipe phase) {
+    private static Warning warning(PhaseRecipe phase) {
         return WarningKind.QUERY_WITHOUT_CHAT.of(
                 "the query of phase %s selects prompt without chat, so only the last user message of each conversation is trained on; select chat too, and add it to GROUP BY"
                         .formatted(phase.name()));

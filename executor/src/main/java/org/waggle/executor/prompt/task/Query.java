@@ -30,6 +30,12 @@ public record Query(
                 + " the SQL names stop_reason, and refuses the last turns of episodes.")
         boolean wholeOnly)
         implements RowTask {
+    /** A comment in the SQL of the equivalent table task, which keeps completions that were cut off. */
+    public static final String KEEPS_CUT = "/* keeps cut completions */";
+
+    /** As {@link #KEEPS_CUT}, for the last turns of episodes. */
+    public static final String KEEPS_LAST_TURNS = "/* keeps last turns */";
+
     private static final Pattern NOT_IMITATED =
             Pattern.compile("(?i)\\bAS\\s+(completion|chosen)\\b|\\bcompletion\\s+AS\\s+rejected\\b");
     private static final Pattern SAMPLED =
@@ -49,10 +55,15 @@ public record Query(
      */
     public boolean imitatesIn(PhaseRecipe phase) {
         return wholeOnly
-                && !phase.signals().contains(TrainingSignal.REWARDS)
-                && phase.objective().trainsWriter()
+                && imitates(phase)
                 && (columns.containsKey(COMPLETION) || columns.containsKey(CHOSEN))
                 && SAMPLED.matcher(NOT_IMITATED.matcher(sql).replaceAll("")).find();
+    }
+
+    /** Returns whether a phase teaches a language model to write the completions of its rows. */
+    public static boolean imitates(PhaseRecipe phase) {
+        return !phase.signals().contains(TrainingSignal.REWARDS)
+                && phase.objective().trainsWriter();
     }
 
     /**
@@ -65,7 +76,7 @@ public record Query(
         boolean dropsCut = imitatesIn(phase) && !sql.toLowerCase(Locale.ROOT).contains("stop_reason");
         return new Table(
                 "",
-                over(rollouts, sql, dropsCut),
+                (dropsCut ? "" : KEEPS_CUT) + (wholeOnly ? "" : KEEPS_LAST_TURNS) + over(rollouts, sql, dropsCut),
                 columns,
                 extract,
                 new HeldOut.Share(0),

@@ -1,0 +1,155 @@
+package org.waggle.driver.dataset.source;
+
+import static org.apache.spark.sql.functions.col;
+import static org.apache.spark.sql.functions.expr;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.spark.sql.Column;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.catalyst.expressions.Attribute;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.execution.datasources.HadoopFsRelation;
+import org.apache.spark.sql.execution.datasources.LogicalRelation;
+import org.apache.spark.sql.types.StringType;
+import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
+import org.waggle.driver.dataset.reader.RowColumns;
+import org.waggle.driver.spark.SparkTypes;
+import org.waggle.executor.prompt.task.Preprocessing;
+import org.waggle.executor.prompt.task.Query;
+import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.prompt.task.Table;
+
+/**
+ * Guards the training on a table that Spark computes from the rollouts of any run. Its plan shows that, whether it was
+ * given as SQL, a view or a DataFrame.
+ *
+ * @param rows the table
+ * @param stored all rows of the rollouts that it reads
+ */
+public record QueriedRollouts(Table task, Dataset<Row> rows, Dataset<Row> stored) {
+    private static final String STOP_REASON = "stop_reason";
+    private static final Set<String> COLUMNS =
+            Set.of(RowTask.PROMPT, RowTask.CHAT, RowTask.COMPLETION, STOP_REASON, "trained", "extra");
+
+    /** The untrained tokens of an episode are the observations between its turns. */
+    private static final String HAS_TURNS = "map_contains_key(extra, 'episode') AND array_contains(trained, false)";
+
+    /** A single user message says no more than the column {@code prompt}. */
+    private static final String HAS_CONVERSATION = "chat <> '' AND chat <> to_json(named_struct('messages',"
+            + " array(named_struct('role', 'user', 'content', prompt))))";
+
+    /** Returns the rows that the phases may train on, with warnings about what they lack; other data as they are. */
+    public static DataOrigin guarded(DataOrigin origin, RowTask settings, List<PhaseRecipe> phases) {
+        if (phases.isEmpty()
+                || !(origin instanceof DataOrigin.Rows table && settings instanceof Table task)
+                || !(task.preprocessing() instanceof Preprocessing.Standard)) {
+            return origin;
+        }
+        List<HadoopFsRelation> read = SparkTypes.list(
+                        table.rows().queryExecution().analyzed().collectLeaves())
+                .stream()
+                .flatMap(leaf -> rollouts(leaf).stream())
+                .distinct()
+                .toList();
+        return read.stream()
+                .map(files -> table.rows()
+                        .sparkSession()
+                        .baseRelationToDataFrame(files)
+                        .selectExpr(COLUMNS.stream().sorted().toArray(String[]::new)))
+                .reduce(Dataset::union)
+                .<DataOrigin>map(stored -> new QueriedRollouts(task, table.rows(), stored).guarded(phases))
+                .orElse(origin);
+    }
+
+    private static Optional<HadoopFsRelation> rollouts(LogicalPlan leaf) {
+        return leaf instanceof LogicalRelation read
+                        && read.relation() instanceof HadoopFsRelation files
+                        && List.of(files.schema().fieldNames()).containsAll(COLUMNS)
+                ? Optional.of(files)
+                : Optional.empty();
+    }
+
+    private DataOrigin.Rows guarded(List<PhaseRecipe> phases) {
+        List<Warning> warnings = new ArrayList<>();
+        if (losesConversations()) {
+            warnings.add(
+                    WarningKind.QUERY_WITHOUT_CHAT.of(
+                            "the rollouts are read with prompt but without chat, so only the last user message of each conversation is trained on; select chat too, and add it to any GROUP BY and task.columns"));
+        }
+        Dataset<Row> kept = rows;
+        // A phase of preferences may reject a completion that is not whole.
+        for (String role : List.of(RowTask.COMPLETION, RowTask.CHOSEN)) {
+            Optional<Column> imitated = text(role).filter(any -> phases.stream().anyMatch(Query::imitates));
+            Set<String> sources = imitated.map(this::sources).orElse(Set.of());
+            if (!sources.contains(RowTask.COMPLETION)) {
+                continue;
+            }
+            if (!task.sql().contains(Query.KEEPS_LAST_TURNS)
+                    && !stored.where(HAS_TURNS).isEmpty()) {
+                warnings.add(
+                        WarningKind.QUERY_WITHOUT_CHAT.of(
+                                "the rollouts' completion is only the last turn of each episode, so the policy would learn to answer without its earlier turns and tool calls; train on whole episodes with the method raft instead"));
+            }
+            if (!task.sql().contains(Query.KEEPS_CUT) && !sources.contains(STOP_REASON)) {
+                kept = kept.join(cut(), imitated.orElseThrow().equalTo(col("waggle_cut")), "left_anti");
+            }
+        }
+        return new DataOrigin.Rows(
+                kept, Optional.empty(), warnings.stream().distinct().toList());
+    }
+
+    /** Returns the texts that were sampled only as completions that a limit cut off. */
+    private Dataset<Row> cut() {
+        return stored.groupBy(col(RowTask.COMPLETION).as("waggle_cut"))
+                .agg(expr("bool_and(stop_reason = 'length')").as("waggle_is_cut"))
+                .where("waggle_is_cut");
+    }
+
+    /** A query drops the conversations on purpose with {@code '' AS chat}. */
+    private boolean losesConversations() {
+        return !task.columns().containsKey(RowTask.CHAT)
+                && text(RowTask.PROMPT).map(this::sources).orElse(Set.of()).contains(RowTask.PROMPT)
+                && (!List.of(rows.columns()).contains(RowTask.CHAT)
+                        || sources(col(RowTask.CHAT)).contains(RowTask.CHAT))
+                && !stored.where(HAS_CONVERSATION).isEmpty();
+    }
+
+    private Optional<Column> text(String role) {
+        return Stream.of(rows.schema().fields())
+                .filter(field ->
+                        field.name().equals(task.columns().get(role)) && field.dataType() instanceof StringType)
+                .findFirst()
+                .map(field -> col(RowColumns.quoted(field.name())));
+    }
+
+    /** Returns the columns of the rollouts that decide a column's values, or which rows there are. */
+    private Set<String> sources(Column column) {
+        // A DataFrame's own optimized plan would end at a cache.
+        LogicalPlan pruned = rows.sparkSession()
+                .sessionState()
+                .optimizer()
+                .execute(rows.select(column.as("waggle_text")).queryExecution().analyzed());
+        List<LogicalPlan> leaves = SparkTypes.list(pruned.collectLeaves()).stream()
+                .filter(leaf -> rollouts(leaf).isPresent())
+                .toList();
+        return references(pruned)
+                .filter(used ->
+                        leaves.stream().anyMatch(leaf -> leaf.outputSet().contains(used)))
+                .map(Attribute::name)
+                .collect(Collectors.toSet());
+    }
+
+    private static Stream<Attribute> references(LogicalPlan plan) {
+        return Stream.concat(
+                SparkTypes.list(plan.references()).stream(),
+                SparkTypes.list(plan.children()).stream().flatMap(QueriedRollouts::references));
+    }
+}
