@@ -603,6 +603,7 @@ preprocessing.trl.max-completion-tokens: 0
 preprocessing.trl.max-prompt-tokens: always
 preprocessing.trl.packing: always
 preprocessing.trl.shuffle: always
+prompt.chat.joins-system: false
 prompt.chat.system: always
 prompt.chat.tool-format: template-json
 prompt.chat.variables: always

@@ -75,7 +75,8 @@ class ServedFormatIT {
         succeeded("train", "--method=sft", "--steps=1", "--model=" + agent, "--data=" + rows, "--run=" + successor);
 
         assertThat(format(agent).limits()).contains(new CompletionLimits(99, List.of("END"), true));
-        assertThat(format(successor).prompts()).isEqualTo(new PromptRecipe.Chat("Count.", Map.of(), ToolFormat.HERMES));
+        assertThat(format(successor).prompts())
+                .isEqualTo(new PromptRecipe.Chat("Count.", Map.of(), ToolFormat.HERMES, true));
         assertThat(format(successor).limits()).isEmpty();
         assertThat(Waggle.run("generate", successor, "Hi", "--max-tokens=2").code())
                 .isZero();

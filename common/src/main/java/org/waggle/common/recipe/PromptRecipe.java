@@ -26,11 +26,21 @@ public sealed interface PromptRecipe extends Serializable {
             @Default("template")
             @Doc("How tool definitions, calls and results are rendered: by the chat template, or as message text"
                     + " for a template without tool support.")
-            ToolFormat toolFormat)
+            ToolFormat toolFormat,
+
+            @Default("false")
+            @Doc("Whether system also opens a conversation's own system message, unless that contains it. A new run"
+                    + " that states system turns this on if its rows have such messages, or it has an environment.")
+            boolean joinsSystem)
             implements PromptRecipe {
         /** Copies the variables in the order of their names. */
         public Chat {
             variables = Collections.unmodifiableMap(new TreeMap<>(variables));
+        }
+
+        /** Creates a chat format whose system message is only for conversations without one. */
+        public Chat(String system, Map<String, String> variables, ToolFormat toolFormat) {
+            this(system, variables, toolFormat, false);
         }
 
         /** Creates a chat format in which the model's chat template formats tools. */

@@ -295,12 +295,15 @@ public final class Prompts {
         return part.equals(problem.extra().get(ReservedExtra.TRAINED));
     }
 
-    boolean isChat(Problem problem) {
-        boolean isRaw = trains(problem, ReservedExtra.WHOLE_TEXT)
+    static boolean isRaw(Problem problem) {
+        return trains(problem, ReservedExtra.WHOLE_TEXT)
                 || trains(problem, ReservedExtra.CONTINUATION)
                 || trains(problem, ReservedExtra.VERBATIM);
+    }
+
+    boolean isChat(Problem problem) {
         boolean becomesMessage = settings.isPresent() || lacksPlaceholders(problem);
-        return !isRaw && (!problem.chat().isEmpty() || (becomesMessage && !isRendered(problem)));
+        return !isRaw(problem) && (!problem.chat().isEmpty() || (becomesMessage && !isRendered(problem)));
     }
 
     /** Only the chat template knows where the images of such a text go, unless it has rendered it already. */
@@ -318,7 +321,8 @@ public final class Prompts {
                 && template().markers().isRendered(problem.prompt());
     }
 
-    boolean hasSystemMessage() {
+    /** Whether the model has a system message of its own. */
+    public boolean hasSystemMessage() {
         return settings.filter(chat -> !chat.system().isEmpty()).isPresent();
     }
 
@@ -385,9 +389,7 @@ public final class Prompts {
 
     /** Adds the recipe's system message and template variables to a chat that lacks them, in place. */
     ObjectNode withSettings(ObjectNode chat) {
-        settings.filter(recipe -> !recipe.system().isEmpty() && !ChatJson.beginsWithSystem(chat))
-                .ifPresent(recipe ->
-                        chat.withArray(Chats.MESSAGES).insert(0, ChatJson.message("system", recipe.system())));
+        Instruction.of(recipe, chat).ifPresent(instruction -> instruction.addTo(chat));
         variables.forEach(chat::putIfAbsent);
         chat.putIfAbsent(GENERATION, chat.booleanNode(true));
         return chat;

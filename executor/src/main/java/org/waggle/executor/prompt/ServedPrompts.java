@@ -48,6 +48,18 @@ public record ServedPrompts(Prompts prompts, PromptRecipe recipe, Use use) {
             {%%- endif %%}
             """;
 
+    private static final String JOINED_SYSTEM = """
+            {%%- if messages and messages[0].role == 'system' %%}
+                {%%- set waggle_system = %s %%}
+                {%%- set waggle_own = messages[0].content or '' %%}
+                {%%- if waggle_own is string and waggle_system not in waggle_own %%}
+                    {%%- set messages = [{'role': 'system', 'content': waggle_system + ('\\n\\n' if waggle_own else '') + waggle_own}] + messages[1:] %%}
+                {%%- elif waggle_own is not string and waggle_system not in (waggle_own | map(attribute='text') | join) %%}
+                    {%%- set messages = [{'role': 'system', 'content': [{'type': 'text', 'text': waggle_system + '\\n\\n'}] + waggle_own}] + messages[1:] %%}
+                {%%- endif %%}
+            {%%- endif %%}
+            """;
+
     private static final String SYSTEM_AS_PARTS =
             "waggle_system if messages[0].content is string else [{'type': 'text', 'text': waggle_system}]";
 
@@ -160,10 +172,12 @@ public record ServedPrompts(Prompts prompts, PromptRecipe recipe, Use use) {
     }
 
     private String system(PromptRecipe.Chat chat) {
-        return chat.system().isEmpty()
-                ? ""
-                : SYSTEM.formatted(
-                        JinjaLiteral.of(chat.system()), prompts.readsImages() ? SYSTEM_AS_PARTS : "waggle_system");
+        if (chat.system().isEmpty()) {
+            return "";
+        }
+        String text = JinjaLiteral.of(chat.system());
+        return (chat.joinsSystem() ? JOINED_SYSTEM.formatted(text) : "")
+                + SYSTEM.formatted(text, prompts.readsImages() ? SYSTEM_AS_PARTS : "waggle_system");
     }
 
     /** Returns the format in which Waggle itself writes tools into the messages, if it does. */

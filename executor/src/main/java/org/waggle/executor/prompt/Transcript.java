@@ -23,12 +23,16 @@ public final class Transcript {
     private Transcript() {}
 
     /**
-     * Returns a problem's tools, documents and messages, each message after its role. A plain prompt or a lone user
-     * message is returned as it is. Each image is named in its place, whether the problem is a chat or not.
+     * Returns a problem's tools, documents and messages, each message after its role, with any noted
+     * {@link Instruction}. A plain prompt or a lone user message is returned as it is. Each image is named in its
+     * place, whether the problem is a chat or not.
      */
     public static String of(Problem problem) {
         Chat chat = ProblemImages.any(problem) ? ImageMessages.conversation(problem) : problem.chat();
-        return chat.isEmpty() ? problem.prompt() : ofChat(parse(problem, chat.json()));
+        Chat asked = Instruction.notedIn(problem)
+                .map(instruction -> instruction.addedTo(chat.isEmpty() ? Chats.of(problem) : chat))
+                .orElse(chat);
+        return asked.isEmpty() ? problem.prompt() : ofChat(parse(problem, asked.json()));
     }
 
     /** Renders a completion's messages as text. A single message is not prefixed with its role. */

@@ -13,14 +13,18 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
+import org.waggle.common.data.Problem;
 import org.waggle.common.data.Scores;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.FailedReward;
+import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
 import org.waggle.executor.call.guard.Guarded;
+import org.waggle.executor.model.policy.ModelSpec;
+import org.waggle.executor.prompt.Instruction;
 
 /**
  * Calls the reward channels. A failure is reported with the channel's name and the completion, and never counts as a
@@ -30,27 +34,54 @@ import org.waggle.executor.call.guard.Guarded;
  * @param timeoutSeconds time limit per channel and group
  * @param whenFailed how to handle a completion that a channel fails on
  * @param context the step, whose seed the channels' seeds are derived from
+ * @param prompts the formats of the policies, whose system messages judges should see, [nodes]; none for given texts
  */
 public record ChannelWorker(
-        SortedMap<String, Reward> rewards, int timeoutSeconds, FailedReward whenFailed, StepContext context)
+        SortedMap<String, Reward> rewards,
+        int timeoutSeconds,
+        FailedReward whenFailed,
+        StepContext context,
+        List<PromptRecipe> prompts)
         implements Serializable {
     private static final int SHOWN = 40;
 
     /** Wraps the rewards that skip some rows of a mixed dataset; see {@link OwnRowsOnly}. */
     public ChannelWorker {
         rewards = OwnRowsOnly.wrap(rewards);
+        prompts = List.copyOf(prompts);
+    }
+
+    /** Creates a worker for completions that answer their problems as those are. */
+    public ChannelWorker(
+            SortedMap<String, Reward> rewards, int timeoutSeconds, FailedReward whenFailed, StepContext context) {
+        this(rewards, timeoutSeconds, whenFailed, context, List.of());
+    }
+
+    /** Returns a copy for the completions of these policies, [nodes]. */
+    public ChannelWorker forPolicies(List<ModelSpec> policies) {
+        return new ChannelWorker(
+                rewards,
+                timeoutSeconds,
+                whenFailed,
+                context,
+                policies.stream().map(ModelSpec::prompts).toList());
+    }
+
+    /** Returns a copy with other rewards. */
+    public ChannelWorker with(Map<String, Reward> others) {
+        return new ChannelWorker(new TreeMap<>(others), timeoutSeconds, whenFailed, context, prompts);
     }
 
     /** Returns a copy with the given optional columns: the dataset columns that only some problems have. */
     public ChannelWorker with(Set<String> optionalColumns) {
-        return new ChannelWorker(rewards, timeoutSeconds, whenFailed, context.with(optionalColumns));
+        return new ChannelWorker(rewards, timeoutSeconds, whenFailed, context.with(optionalColumns), prompts);
     }
 
     /** Returns a worker for the channels whose names match. */
     ChannelWorker only(Predicate<String> isWanted) {
         SortedMap<String, Reward> wanted = new TreeMap<>(rewards);
         wanted.keySet().removeIf(isWanted.negate());
-        return new ChannelWorker(wanted, timeoutSeconds, whenFailed, context);
+        return with(wanted);
     }
 
     /** Scores a group with one channel. A failed episode counts as a failure of the reward, which never sees it. */
@@ -90,7 +121,7 @@ public record ChannelWorker(
         SortedMap<Integer, String> failures = new TreeMap<>();
         StepContext own = context(group, context.seed().at("reward").at(name));
         Channel channel = new Channel(new Guarded<>("reward " + name, reward, timeoutSeconds), own);
-        Scores scores = scores(channel, group, failures);
+        Scores scores = scores(channel, asAsked(group), failures);
         for (int index = 0; index < group.size(); index++) {
             if (scores.remarks().get(index).isFailure()) {
                 Group one = group.with(List.of(group.completions().get(index)));
@@ -99,6 +130,16 @@ public record ChannelWorker(
             }
         }
         return new ChannelScores(group, new TreeMap<>(Map.of(name, scores)), failures);
+    }
+
+    private Group asAsked(Group group) {
+        if (prompts.isEmpty()) {
+            return group;
+        }
+        Problem asked =
+                Instruction.noted(group.problem(), prompts.get(group.id().node()));
+        return new Group(
+                group.id(), asked, group.promptTokens(), group.policyVersion(), group.settings(), group.completions());
     }
 
     /**

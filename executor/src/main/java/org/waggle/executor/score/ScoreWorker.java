@@ -52,9 +52,7 @@ public record ScoreWorker(ChannelWorker channels, Guarded<Composer> composer) im
 
     /** Returns a copy with other rewards of the same names. */
     ScoreWorker with(Map<String, Reward> rewards) {
-        return new ScoreWorker(
-                new ChannelWorker(new TreeMap<>(rewards), channels.timeoutSeconds(), channels.whenFailed(), step()),
-                composer);
+        return new ScoreWorker(channels.with(rewards), composer);
     }
 
     /** Scores the groups, preserving their order. */

@@ -79,10 +79,17 @@ public record InitialFormat(Recipe recipe, Storage storage) {
         PromptRecipe own = Objects.requireNonNull(recipe.model(policy)).prompts();
         boolean isUsual = other.prompts().equals(new PromptRecipe.Chat("", Map.of()))
                 || ChatTemplate.of(other.files()).isEmpty();
-        return isUsual || other.prompts().equals(own)
+        return isUsual || unjoined(other.prompts()).equals(unjoined(own))
                 ? Optional.empty()
                 : Optional.of(WarningKind.REFERENCE_PROMPTS_DIFFER.of(
                         "the teacher or reference model %s was trained with prompts: %s, but gets the policy's (set models.%s.prompts to the same)"
                                 .formatted(reference.recipe().model(), StoredPrompts.shown(other.prompts()), policy)));
+    }
+
+    /** Whether a system message was joined to others follows from the data, and not from what a model expects. */
+    private static PromptRecipe unjoined(PromptRecipe prompts) {
+        return prompts instanceof PromptRecipe.Chat chat
+                ? new PromptRecipe.Chat(chat.system(), chat.variables(), chat.toolFormat())
+                : prompts;
     }
 }

@@ -1,5 +1,6 @@
 package org.waggle.driver.run.resolve;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
@@ -96,7 +97,8 @@ public record SamplerSpec(String samplerName, String sampler, String rewardName,
     private ScoreWorker worker(RewardRecipe recipe, ModelSpec model, Storage storage, Seed seed) {
         recipe.rewards().values().forEach(each -> requireSupport(rewardName, each, model));
         new ComponentModels(recipe).validated(storage);
-        return ScoreWorker.of(recipe, REWARD_SECONDS, FailedReward.STOP, seed);
+        ScoreWorker worker = ScoreWorker.of(recipe, REWARD_SECONDS, FailedReward.STOP, seed);
+        return new ScoreWorker(worker.channels().forPolicies(List.of(model)), worker.composer());
     }
 
     private static void requireSupport(String name, Component component, ModelSpec model) {

@@ -28,6 +28,7 @@ record SharedSystemMessage(RunResolutionContext context, YamlNode given) {
         Map<String, ModelRecipe> models = new TreeMap<>(recipe.models());
         models.replaceAll((name, model) -> model instanceof ModelRecipe.Pretrained pretrained
                         && model.prompts() instanceof PromptRecipe.Chat chat
+                        && !chat.joinsSystem()
                         && isUnstated(name, pretrained, chat)
                 ? shared(recipe, name)
                         .filter(system -> !system.equals(chat.system()))

@@ -13,6 +13,7 @@ import org.waggle.common.recipe.resolve.BegunRun;
 import org.waggle.common.recipe.resolve.RecipeCheck;
 import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.recipe.resolve.TrialRecipes;
+import org.waggle.common.recipe.yaml.YamlNode;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.warning.Warning;
 import org.waggle.common.warning.WarningKind;
@@ -117,11 +118,16 @@ public record TrainingRecipes(RunResolutionContext context, Consumer<Warning> lo
         RecipeReader reader = new RecipeReader(components, context).continuing(begun);
         Recipe read = reader.read(source, yaml, overrides, check);
         Recipe recipe = begun.map(run -> ThinkingChoice.keptIn(read, run))
-                .orElseGet(() -> new SharedSystemMessage(context, reader.overridden(source, yaml, overrides))
-                        .addedTo(new ThinkingChoice(context).madeIn(read)));
+                .orElseGet(() -> withPromptChoices(read, reader.overridden(source, yaml, overrides)));
         ReplayQueries.requireRecorded(recipe, context);
         // Only to refuse invalid trials now. A context of their own keeps their choices out of those shown for the run.
         TrialRecipes.of(recipe, components, context.forModels(List.of()));
         return recipe;
+    }
+
+    private Recipe withPromptChoices(Recipe read, YamlNode given) {
+        Recipe thinking = new ThinkingChoice(context).madeIn(read);
+        return new StatedInstruction(context, given)
+                .joinedIn(new SharedSystemMessage(context, given).addedTo(thinking));
     }
 }

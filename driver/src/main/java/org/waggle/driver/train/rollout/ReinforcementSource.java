@@ -133,14 +133,15 @@ public record ReinforcementSource(
     private List<ScoreWorker> scoreWorkers(Step step, LearnStage learning) {
         return context
                 .each(node -> new ChannelWorker(
-                        learning.rewards(node),
-                        context.engine().componentTimeoutSeconds(),
-                        phase.failedRewards(),
-                        new StepContext(
-                                step.inPhase(),
-                                phase.steps(),
-                                context.seed(),
-                                context.nodeRecipes().get(node).task().optionalColumns())))
+                                learning.rewards(node),
+                                context.engine().componentTimeoutSeconds(),
+                                phase.failedRewards(),
+                                new StepContext(
+                                        step.inPhase(),
+                                        phase.steps(),
+                                        context.seed(),
+                                        context.nodeRecipes().get(node).task().optionalColumns()))
+                        .forPolicies(context.specs()))
                 .stream()
                 .map(channels -> new ScoreWorker(channels, context.guarded("composer", phase.composer(), phase)))
                 .toList();

@@ -98,7 +98,7 @@ public record ScriptScoring(ScriptChannel script, String attempt) {
             }
             rewards.put(channel, new ScriptScores(call, results));
         });
-        return new ChannelWorker(rewards, worker.timeoutSeconds(), worker.whenFailed(), worker.context());
+        return worker.with(rewards);
     }
 
     /** The answer has a list for each channel, with a worker's response for each group. */

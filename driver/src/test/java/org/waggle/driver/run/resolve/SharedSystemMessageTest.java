@@ -81,6 +81,29 @@ class SharedSystemMessageTest {
         assertThat(system(yaml("sft", CHAT), "task.preprocessing=trl")).isEmpty();
     }
 
+    private static boolean joins(Recipe recipe) {
+        return ((PromptRecipe.Chat) recipe.trained().prompts()).joinsSystem();
+    }
+
+    @Test
+    void aStatedMessageJoinsThoseOfTheRowsUnlessTheRunHasBegunWithoutThat() throws IOException {
+        String prompts = "    prompts: {system: Mine.}\ntask:";
+        String bare = CHAT.replace(SYSTEM, "");
+        String given = yaml("sft", bare.repeat(3) + CHAT).replace("task:", prompts);
+        Recipe chosen = recipes.read("recipe.yaml", given, List.of());
+        String stored = new RecipeWriter(PhasePlugin.components()).write(chosen);
+
+        assertThat(joins(chosen)).isTrue();
+        assertThat(joins(recipes.read("recipe.yaml", yaml("sft", bare).replace("task:", prompts), List.of())))
+                .isFalse();
+        for (String recipe :
+                List.of(stored, stored.replaceAll("(?m)^ *joins-system: true\n|, joins-system: true", ""))) {
+            BegunRun run = new BegunRun("recipe.yaml", recipe, Optional.of(given), false, line -> {});
+            assertThat(joins(recipes.readToContinue("recipe.yaml", given, List.of(), run)))
+                    .isEqualTo(recipe.contains("joins-system"));
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"", "prompts: chat", "prompts: {variables: {a: '1'}}"})
     void aBegunRunKeepsItsMessage(String prompts) throws IOException {

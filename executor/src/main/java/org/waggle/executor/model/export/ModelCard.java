@@ -94,8 +94,10 @@ record ModelCard(ServingFiles export) {
         return "Use the chat template in this folder."
                 + (chat.system().isEmpty()
                         ? ""
-                        : " It adds this system message of training, unless you send one:\n\n```json\n%s\n```"
-                                .formatted(new TextNode(chat.system())));
+                        : " It adds this system message of training, %s:\n\n```json\n%s\n```"
+                                .formatted(
+                                        chat.joinsSystem() ? "before any that you send" : "unless you send one",
+                                        new TextNode(chat.system())));
     }
 
     private ObjectNode request() {

@@ -161,7 +161,7 @@ public record InferenceModel(
     /**
      * Renders text prompts with the chat template, keeping the saved settings that are not overridden.
      *
-     * @param system system message; empty keeps the saved one
+     * @param system system message for every prompt, before any of its own; empty keeps the saved one
      * @param variables template variables, each as JSON
      */
     public InferenceModel chat(String system, Map<String, String> variables) {
@@ -169,7 +169,11 @@ public record InferenceModel(
                 spec().prompts() instanceof PromptRecipe.Chat chat ? chat : new PromptRecipe.Chat("", Map.of());
         Map<String, String> merged = new TreeMap<>(saved.variables());
         merged.putAll(variables);
-        return with(new PromptRecipe.Chat(system.isEmpty() ? saved.system() : system, merged, saved.toolFormat()));
+        return with(new PromptRecipe.Chat(
+                system.isEmpty() ? saved.system() : system,
+                merged,
+                saved.toolFormat(),
+                !system.isEmpty() || saved.joinsSystem()));
     }
 
     /**

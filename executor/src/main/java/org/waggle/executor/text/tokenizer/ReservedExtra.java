@@ -75,6 +75,9 @@ public final class ReservedExtra {
     /** The model's coordinate system on the last image. It is added when the model gets the problem, and not stored. */
     public static final String GRID = "image-grid";
 
+    /** The system message that the policy added to the prompt. It is set for rewards, and not stored. */
+    public static final String INSTRUCTION = "policy-instruction";
+
     /** All reserved keys. */
     public static final Set<String> KEYS = Set.of(
             REPLY,
@@ -90,7 +93,8 @@ public final class ReservedExtra {
             COLUMNS,
             ROW,
             IMAGES,
-            GRID);
+            GRID,
+            INSTRUCTION);
 
     private ReservedExtra() {}
 

@@ -181,10 +181,11 @@ public final class EvaluationStage {
         SortedMap<String, Reward> rewards = context.code().evaluation(context.recipe(), step);
         Set<String> columns = task.optionalColumns();
         ChannelWorker channels = new ChannelWorker(
-                rewards,
-                timeout,
-                context.recipe().failedRewards(),
-                StepContext.single(seed).with(columns));
+                        rewards,
+                        timeout,
+                        context.recipe().failedRewards(),
+                        StepContext.single(seed).with(columns))
+                .forPolicies(context.specs());
         Sampler sampler = evaluator.search().orElseGet(() -> new PlainSampler(evaluator.sampling()));
         RolloutWorker roller = new RolloutWorker(
                 context.task().with(new EvaluatorTask(task, evaluator)),

@@ -16,8 +16,10 @@ import org.waggle.executor.learn.gradient.ReasoningSteps;
 import org.waggle.executor.learn.gradient.SequenceValues;
 import org.waggle.executor.model.policy.OpenPolicy;
 import org.waggle.executor.model.policy.TokenizerCache;
+import org.waggle.executor.prompt.Instruction;
 import org.waggle.executor.prompt.Pooling;
 import org.waggle.executor.prompt.Prompts;
+import org.waggle.executor.prompt.task.Rephrased;
 import org.waggle.executor.rollout.inference.JudgeModel;
 import org.waggle.executor.score.reward.MemberScores;
 import org.waggle.executor.score.reward.model.ModelReward.Embedded;
@@ -91,12 +93,23 @@ final class RewardScorer {
 
     private List<TrainingSequence> sequences(Problem problem, List<String> completions) {
         CompletionEncoder encoder = new CompletionEncoder(prompts);
+        Problem asked = instructed(problem);
         List<TrainingSequence> sequences = completions.stream()
-                .map(text -> encoder.completion(problem, text))
+                .map(text -> encoder.completion(asked, text))
                 .toList();
         JudgeModel.requireFits(
                 sequences, "reward model " + reward.model(), model.spec().text());
         return sequences;
+    }
+
+    /** A model without a system message of its own gets the policy's, before the question if it can read none. */
+    private Problem instructed(Problem problem) {
+        return Instruction.notedIn(problem)
+                .filter(any -> !prompts.hasSystemMessage())
+                .map(instruction -> instruction
+                        .asSystemMessage(problem, prompts)
+                        .orElseGet(() -> Rephrased.of(problem, instruction.text() + "\n\n" + problem.prompt())))
+                .orElse(problem);
     }
 
     /** Returns the number of tokens up to each scored position, [steps]. */
