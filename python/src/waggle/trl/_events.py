@@ -82,7 +82,11 @@ class Events(ABC):
         return merged
 
     @abstractmethod
-    def _export_checkpoint(self, step: int) -> None:
+    def _checkpoint_name(self) -> str:
+        """Returns the name in output_dir of the current step's checkpoint."""
+
+    @abstractmethod
+    def _export_checkpoint(self, name: str, step: int) -> None:
         """Writes checkpoint-N for a step that the run has saved."""
 
     @abstractmethod

@@ -48,7 +48,9 @@ class Steered(Protocol):
 
     def _evaluated(self, entries: Iterable[dict[str, float]]) -> dict[str, float]: ...
 
-    def _export_checkpoint(self, step: int) -> None: ...
+    def _checkpoint_name(self) -> str: ...
+
+    def _export_checkpoint(self, name: str, step: int) -> None: ...
 
     def _write_model(self, folder: Folder) -> None: ...
 
@@ -277,10 +279,11 @@ class Flow:
                 trainer.control.should_save = is_best
         # The run keeps its best step, so best_model_checkpoint must exist even if no checkpoint is due.
         if trainer.control.should_save or (is_best and state.best_global_step == state.global_step):
+            name = trainer._checkpoint_name()
             if state.best_global_step == state.global_step:
-                state.best_model_checkpoint = os.path.join(self._args.output_dir, f"checkpoint-{state.global_step}")
+                state.best_model_checkpoint = os.path.join(self._args.output_dir, name)
             self.save()
-            trainer._export_checkpoint(self.step)
+            trainer._export_checkpoint(name, self.step)
         if trainer.control.should_save:
             trainer.control.should_save = False
             trainer._fire("on_save")

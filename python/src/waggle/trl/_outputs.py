@@ -156,12 +156,19 @@ class Outputs(Events):
                 commit_message=message,
             )
 
-    def _export_checkpoint(self, step: int) -> None:
-        """Writes checkpoint-N, and removes those whose steps the run no longer keeps."""
-        folder = self._output / f"checkpoint-{self.state.global_step}"
-        if self._policy.starts_from(folder):
-            hint(RunWarning("checkpoint-not-replaced", f"{folder} is left as it is, because training started from it"))
-            return
+    def _checkpoint_name(self) -> str:
+        """Returns checkpoint-N, with a zero before N if training started from that folder. Scripts still read N from it."""
+        name = usual = f"checkpoint-{self.state.global_step}"
+        while self._policy.starts_from(self._output / name):
+            name = name.replace("-", "-0")
+        if name != usual:
+            message = f"{self._output / usual} is left as it is, because training started from it; the new checkpoint is {name}"
+            hint(RunWarning("checkpoint-not-replaced", message))
+        return name
+
+    def _export_checkpoint(self, name: str, step: int) -> None:
+        """Writes a checkpoint-N, and removes those whose steps the run no longer keeps."""
+        folder = self._output / name
         self._policy.save(folder, _runs.checkpoint(self._run, step))
         self._write_state(folder)
         self._write_records(folder)

@@ -209,8 +209,15 @@ class Policy:
         return self.is_adapter and self._held is not None and is_resized(self._held, _models.origin(self.name)[0])
 
     def starts_from(self, folder: Folder) -> bool:
-        """Returns whether the given model was read from a folder."""
-        return bool(self.name) and Folder.at(self.name) == folder
+        """Returns whether the given model was read from a folder, or is an adapter whose base is there."""
+        if not self.name:
+            return False
+        base = (
+            (Folder.at(self.name).read(_adapters.CONFIG) or {}).get("base_model_name_or_path")
+            if os.path.isdir(self.name)
+            else None
+        )
+        return any(Folder.at(name) == folder for name in (self.name, base) if name)
 
     def _save_object(self, local: Path) -> Path:
         """Returns the folder of the weights. The script may have edited the object since training."""

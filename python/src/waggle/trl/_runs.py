@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Container
+from collections.abc import Container, Iterable
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
@@ -56,13 +56,24 @@ _NOT_COMPARED = (
 )
 
 
+def _by_number(names: Iterable[str]) -> dict[int, str]:
+    return {int(match[1] or 1): name for name in names if (match := re.fullmatch(r"run(?:-(\d+))?", name))}
+
+
 def _numbered(output: Folder) -> dict[int, Folder]:
-    matches = filter(None, (re.fullmatch(r"run(?:-(\d+))?", name) for name in output.names()))
-    return {int(match[1] or 1): output / match[0] for match in matches if "recipe.yaml" in (output / match[0]).names()}
+    folders = {number: output / name for number, name in _by_number(output.names()).items()}
+    return {number: folder for number, folder in folders.items() if "recipe.yaml" in folder.names()}
+
+
+def _exports(output: Folder) -> dict[str, Any]:
+    """Returns the run and the step of each checkpoint-N that a run has written."""
+    names = [name for name in output.names() if re.fullmatch(r"checkpoint-\d+", name)]
+    return {name: origin for name in names if (origin := (output / name).read(_ORIGIN))}
 
 
 def _next(output: Folder) -> Folder:
-    last = max(_numbered(output), default=0)
+    """A run's name stays taken while a checkpoint has it, as after a clone. Its namesake would delete that checkpoint."""
+    last = max([*_numbered(output), *_by_number(origin["run"] for origin in _exports(output).values())], default=0)
     return output / (f"run-{last + 1}" if last else "run")
 
 
@@ -99,9 +110,8 @@ def register(export: Folder, run: Folder, step: int) -> None:
     """Links a checkpoint-N to its run, and deletes the run's other exports whose steps it no longer keeps."""
     export.write(_ORIGIN, {"run": run.name, "step": step})
     output, kept = export.parent, steps(run)
-    for name in output.names():
-        origin = re.fullmatch(r"checkpoint-\d+", name) and (output / name).read(_ORIGIN)
-        if origin and origin["run"] == run.name and origin["step"] not in kept:
+    for name, origin in _exports(output).items():
+        if origin["run"] == run.name and origin["step"] not in kept:
             output.delete(name)
 
 

@@ -247,7 +247,7 @@ public enum WarningKind {
     TRAINING_UNFINISHED(
             "Training failed or was interrupted, and the trainer now holds the latest checkpoint. Save it, or continue with `resume_from_checkpoint=True`."),
     CHECKPOINT_NOT_REPLACED(
-            "A `checkpoint-N` folder was not written, because it is the model that this training started from. The run folder has the new checkpoint. Use another `output_dir` to get both."),
+            "A `checkpoint-N` folder holds the model that this training started from, so the new checkpoint of that step is `checkpoint-0N`."),
     CHECKPOINT_UPLOAD_FAILED(
             "A checkpoint could not be pushed to the Hub. It is still in `output_dir`; check the token and the connection, and call `push_to_hub` later."),
     ADAPTER_NEEDS_CHANGED_BASE(
