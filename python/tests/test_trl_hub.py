@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 import waggle
 from huggingface_hub import HfApi, ModelCard, constants
-from waggle.trl import SFTConfig, SFTTrainer
+from waggle.trl import SFTConfig, SFTTrainer, _hub
 
 TINY = Path(__file__).parents[2] / "executor/src/test/resources/golden/models/llama-tied"
 TOKEN = "hf_of_the_test"
@@ -90,7 +90,7 @@ def trainer(folder, **fields):
 
 @pytest.mark.usefixtures("spark")
 def test_the_model_and_its_card_replace_an_earlier_upload(hub, tmp_path):
-    hub.files |= {"model.safetensors": b"earlier weights", "LICENSE": b"kept"}
+    hub.files |= {"model.safetensors": b"its base", "adapter_model.safetensors": b"earlier weights", "LICENSE": b"kept"}
     tuning = trainer(tmp_path, hub_private_repo=True)
     tuning.train()
 
@@ -98,13 +98,23 @@ def test_the_model_and_its_card_replace_an_earlier_upload(hub, tmp_path):
 
     assert commit.oid == "1" * 40 and hub.private
     assert hub.commits == [("main", "Training in progress, step 1"), ("v2", "End of training")]
-    assert hub.files.pop("LICENSE") == b"kept"
+    assert (hub.files.pop("LICENSE"), hub.files.pop("model.safetensors")) == (b"kept", b"its base")
     assert {"adapter_config.json", "adapter_model.safetensors", "tokenizer.json", "README.md"} <= set(hub.files)
     assert hub.files == {name: (tmp_path / "tuned" / name).read_bytes() for name in hub.files if "/" not in name}
     card = ModelCard(hub.files["README.md"].decode()).data
     assert (card.library_name, card.base_model, card.datasets) == ("peft", None, ["me/rows"])
     assert card.tags == ["waggle", "sft", "mine"]
     assert not [file for file in tmp_path.rglob("*") if file.is_file() and TOKEN.encode() in file.read_bytes()]
+
+
+def test_full_weights_replace_earlier_shards_and_adapters_but_no_subfolder(hub, tmp_path):
+    earlier = ["model-00001-of-00002.safetensors", "model.safetensors.index.json", "adapter_config.json"]
+    hub.files |= dict.fromkeys([*earlier, "model-v1/model.safetensors"], b"earlier")
+    (tmp_path / "model.safetensors").write_bytes(b"new")
+
+    _hub.push(str(tmp_path), "me/tuned", token=TOKEN, private=None, revision=None, commit_message=None)
+
+    assert hub.files == {"model.safetensors": b"new", "model-v1/model.safetensors": b"earlier"}
 
 
 @pytest.mark.usefixtures("spark")

@@ -4,15 +4,17 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import contextmanager
+from pathlib import Path
 
 from huggingface_hub import CommitInfo, HfApi
 
 from waggle.errors import Error
-from waggle.trl import _base_fingerprint
+from waggle.trl import _adapters, _base_fingerprint
 
+# An adapter replaces only an earlier adapter, since the repository's full weights may be its base.
+_ADAPTER = [_adapters.CONFIG, "adapter_model.safetensors", _base_fingerprint.FILE]
 # transformers would prefer an earlier upload's single file to new shards, and apply its adapter to new full weights.
-_REPLACED = ["model*.safetensors", "model.safetensors.index.json", "adapter_config.json", "adapter_model.safetensors"]
-_REPLACED += [_base_fingerprint.FILE]
+_ANY_MODEL = ["model.safetensors", "model-?????-of-?????.safetensors", "model.safetensors.index.json", *_ADAPTER]
 
 
 def check(repo_id: str, token: str | None, private: bool | None) -> str:
@@ -42,7 +44,7 @@ def push(
             commit_message=commit_message,
             # Spark ML's Params name local paths, and Hadoop's checksums are hidden files.
             ignore_patterns=["metadata/*", ".*"],
-            delete_patterns=_REPLACED,
+            delete_patterns=_ADAPTER if Path(folder, _adapters.CONFIG).exists() else _ANY_MODEL,
         )
 
 
