@@ -4,12 +4,14 @@ import base64
 import json
 import subprocess
 import threading
+from fnmatch import fnmatch
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
 import pytest
 import waggle
 from huggingface_hub import HfApi, ModelCard, constants
+from transformers import AutoModelForCausalLM
 from waggle.trl import SFTConfig, SFTTrainer, _hub
 
 TINY = Path(__file__).parents[2] / "executor/src/test/resources/golden/models/llama-tied"
@@ -44,8 +46,9 @@ class Hub(BaseHTTPRequestHandler):
             case ["preupload", _]:
                 modes = {True: "lfs", False: "regular"}
                 asked = json.loads(body)
-                ignored = tuple(line[1:] for line in asked.get("gitIgnore", "").splitlines() if line.startswith("/"))
-                files = [{"path": file["path"], "shouldIgnore": file["path"].startswith(ignored)} for file in asked["files"]]
+                ignored = [line.replace("**/", "*") + "*" for line in asked.get("gitIgnore", "").splitlines()]
+                paths = [file["path"] for file in asked["files"]]
+                files = [{"path": path, "shouldIgnore": any(fnmatch(f"/{path}", one) for one in ignored)} for path in paths]
                 return {"files": [file | {"uploadMode": modes[file["path"].endswith("tensors")]} for file in files]}
             case [*_, "objects", "batch"]:
                 objects = json.loads(body)["objects"]
@@ -130,9 +133,29 @@ def test_an_upload_or_a_commit_of_output_dir_leaves_out_the_runs(hub, tmp_path):
     subprocess.run(["git", "init", "-q"], cwd=output, check=True)
     added = subprocess.check_output(["git", "ls-files", "--others", "--exclude-standard"], cwd=output, text=True).split()
 
-    assert (output / ".gitignore").read_text() == "*.log\n/run/\n/run-2/\n/run-3/\n"
+    assert (
+        output / ".gitignore"
+    ).read_text() == "*.log\n/inputs/from-memory-*/\n/**/replaced-????????/\n/run/\n/run-2/\n/run-3/\n"
     assert {path.partition("/")[0] for path in [*hub.files, *added]} == {".gitignore", "checkpoint-1"}
     assert "checkpoint-1/adapter_model.safetensors" in hub.files
+
+
+@pytest.mark.usefixtures("spark")
+def test_an_upload_or_a_commit_leaves_out_changed_and_replaced_models(hub, tmp_path):
+    base, rows = AutoModelForCausalLM.from_pretrained(TINY), [{"text": "a confidential row"}]
+    base.model.norm.weight.data += 0.01
+    tuning = SFTTrainer(base, SFTConfig(str(tmp_path), bf16=False), train_dataset=rows, peft_config={"r": 2})
+    (tmp_path / "final").mkdir()
+    (tmp_path / "final/model.safetensors").write_bytes(b"earlier weights")
+    tuning.evaluate(rows)
+    tuning.save_model(tmp_path / "final")
+
+    HfApi(token=TOKEN).upload_folder(repo_id="me/tuned", folder_path=tmp_path)
+    subprocess.run(["git", "init", "-q"], cwd=tmp_path, check=True)
+    added = subprocess.check_output(["git", "ls-files", "--others", "--exclude-standard"], cwd=tmp_path, text=True).split()
+
+    assert len([*tmp_path.glob("inputs/*/model.safetensors"), *tmp_path.glob("final/replaced-*/model.safetensors")]) == 2
+    assert {path for path in [*hub.files, *added] if path.endswith("tensors")} == {"final/adapter_model.safetensors"}
 
 
 @pytest.mark.usefixtures("spark")

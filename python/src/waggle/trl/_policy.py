@@ -29,6 +29,8 @@ from waggle.trl._plan import Plan
 
 _FULL = ("model*.safetensors*", "config.json")
 _ADAPTER = ("adapter_model.safetensors", "adapter_config.json")
+# Matches the folders that an earlier model's weights are moved to.
+REPLACED = "replaced-????????"
 
 
 class Policy:
@@ -189,7 +191,7 @@ class Policy:
                 warn(
                     RunWarning(
                         "adapter-needs-changed-base",
-                        f"The adapter works only with the changed base model in {base}, which is not saved or pushed with it"
+                        f"The adapter works only with the changed base model in {base}, which is not saved or uploaded with it"
                         " (keep that folder, or save trainer.model.merge_and_unload())",
                     )
                 )
@@ -198,6 +200,7 @@ class Policy:
         of_a_model = (*_FULL, *_ADAPTER, _base_fingerprint.FILE)
         if stale := [name for name in target.names() if _matches(name, of_a_model) and name not in written]:
             aside = target / f"replaced-{uuid.uuid4().hex[:8]}"
+            target.ignore([f"**/{REPLACED}"])
             for name in stale:
                 target.copy(name, aside)
                 target.delete(name)

@@ -20,7 +20,7 @@ from waggle.trl._folder import Folder
 from waggle.trl._length import MAX_UPDATES
 from waggle.trl._models import Source
 from waggle.trl._plan import Plan
-from waggle.trl._policy import name_of
+from waggle.trl._policy import REPLACED, name_of
 
 # In an output_dir: the copies of model objects.
 INPUTS = "inputs"
@@ -77,15 +77,16 @@ def _next(output: Folder) -> Folder:
     return output / (f"run-{last + 1}" if last else "run")
 
 
-def _keep_private(run: Folder) -> None:
-    """Keeps a run and the earlier ones out of commits and uploads of output_dir: they hold data, and code with its secrets."""
-    run.parent.ignore(sorted({run.name, *(other.name for other in _numbered(run.parent).values())}))
+def keep_private(output: Folder, *new: Folder) -> None:
+    """Keeps out of commits and uploads the runs, which hold data and code, and the models that the script did not save."""
+    runs = sorted({run.name for run in (*new, *_numbered(output).values())})
+    output.ignore([f"{INPUTS}/from-memory-*", f"**/{REPLACED}", *runs])
 
 
 def create(output: Folder, plan: Plan, start: Source) -> Folder:
     """Returns the folder of a new run, and records what resuming it needs."""
     run = _next(output)
-    _keep_private(run)
+    keep_private(output, run)
     model = {key: getattr(start, key) for key in ("path", "name", "original", "pad_token", "before_resizing")}
     model["adapter"] = start.adapter and True
     run.write(_SETTINGS, {"model": model, **_stored_inputs.record(plan), "settings": _settings(plan)})
@@ -181,10 +182,10 @@ def continued(output: Folder, run: Folder, step: int) -> Folder:
     """Returns the last run of output_dir, ending at a run's step. That may be a copy, since resuming discards later steps."""
     saved, runs = steps(run), _numbered(output)
     if step == saved[-1] and run == runs.get(max(runs, default=0)):
-        _keep_private(run)
+        keep_private(output)
         return run
     copy, inputs = _next(output), run.parent / INPUTS
-    _keep_private(copy)
+    keep_private(output, copy)
     if missing := output.is_local and set(inputs.names()) - set((output / INPUTS).names()):
         with (output / INPUTS).adding() as local:
             for name in missing:

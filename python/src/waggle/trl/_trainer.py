@@ -221,7 +221,7 @@ class Trainer(Outputs, metaclass=_TrainerType):
                     " pass resume_from_checkpoint=True; to start with new ones, create another trainer)",
                 )
             )
-        source = self._policy.current(self._scratch)
+        source = self._policy.current(self._scratch())
         _omitted.warn_of_differences(plan, source.path, is_adapter=self._policy.is_adapter)
         _vision.warn_of_differences(plan)
         estimator, data = self._estimator(plan, source, self._dataset("train_dataset"), self._dataset("eval_dataset"))
@@ -278,7 +278,7 @@ class Trainer(Outputs, metaclass=_TrainerType):
             own = self._dataset("eval_dataset")
             plan, policy = self._checked_plan(own if isinstance(own, Mapping) else dataset), self._policy
             plan.settings |= {"checkpoints.best": "", "checkpoints.result": "last"}
-            source = policy.source if policy.trained and policy.source else policy.current(self._scratch)
+            source = policy.source if policy.trained and policy.source else policy.current(self._scratch())
             estimator, data = self._estimator(plan, source, dataset, dataset)
             # evaluate() takes a dict of datasets apart.
             table = cast("DataFrame | None", data.held_out)
@@ -286,10 +286,12 @@ class Trainer(Outputs, metaclass=_TrainerType):
             with policy.following(lambda: None):
                 return _evaluation.evaluate(estimator, table, run=policy.trained.path if policy.trained else None)
 
-    @property
     def _scratch(self) -> str:
-        """Where changed model objects are saved. transformers writes only local folders."""
-        return str(self._output / _runs.INPUTS) if self._output.is_local else "waggle-inputs"
+        """Returns where changed model objects are saved, unseen by uploads. transformers writes only local folders."""
+        if not (output := self._output).is_local:
+            return "waggle-inputs"
+        _runs.keep_private(output)
+        return str(output / _runs.INPUTS)
 
     def _as_given(self, dataset: Any) -> Any:
         """Returns the dataset that a run reads for one that the script has read from the trainer."""
@@ -337,7 +339,7 @@ class Trainer(Outputs, metaclass=_TrainerType):
         )
         variables = _tokenizer_check.template_variables(plan, self._policy.tokenizer, data.roles, data.sample)
         keywords = plan.keywords | ({} if source.adapter is None else {"lora": None})
-        keywords |= _teacher.keywords(plan, self._scratch)
+        keywords |= _teacher.keywords(plan, self._scratch())
         # A resumed run keeps these, so they are not compared as part of the plan.
         settings = data.settings | _reward_funcs.episode_settings(plan)
         settings |= (_data.chat_format(self.args, variables) if variables else {}) | plan.settings
@@ -352,7 +354,7 @@ class Trainer(Outputs, metaclass=_TrainerType):
         # By default, a run is named after its folder, which here is always "run". MLflow's experiment must keep that name.
         if all(tracker["type"] != "mlflow" for tracker in keywords.get("report_to") or ()):
             settings["name"] = re.sub(r"[^A-Za-z0-9._-]+", "-", self._output.name).strip("._-") or "run"
-        rewards = _reward_funcs.rewards(plan, self._scratch)
+        rewards = _reward_funcs.rewards(plan, self._scratch())
         return self._method(source.path, rewards or None, settings | (plan.args.recipe_settings or {}), **keywords), data
 
 

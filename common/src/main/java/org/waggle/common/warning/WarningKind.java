@@ -251,7 +251,7 @@ public enum WarningKind {
     CHECKPOINT_UPLOAD_FAILED(
             "A checkpoint could not be pushed to the Hub. It is still in `output_dir`; check the token and the connection, and call `push_to_hub` later."),
     ADAPTER_NEEDS_CHANGED_BASE(
-            "The adapter was trained on a model that the script changed in memory, and works only with the copy of it in `inputs/`. Keep that folder, or save the merged model."),
+            "The adapter was trained on a model that the script changed in memory, and works only with the copy of it in `inputs/`, which uploads and commits leave out. Keep that folder, or save the merged model."),
     EARLIER_WEIGHTS_MOVED(
             "The folder held weights of another model, which transformers would have loaded with or instead of the new ones. They were moved to a subfolder, which you can delete."),
     SAVED_CODE_NOT_LOADED(
