@@ -128,8 +128,16 @@ def test_what_cannot_be_delivered_is_said_before_training(tmp_path):
         def on_pre_optimizer_step(self, args, state, control, **kwargs):
             pass
 
-    with pytest.warns(UserWarning, match="Gradients will not get on_pre_optimizer_step"):
+    class Timer(TrainerCallback):
+        __module__ = "trl.trainer.callbacks"
+
+        def on_optimizer_step(self, args, state, control, **kwargs):
+            pass
+
+    with pytest.raises(waggle.Error, match=r"Cannot call Gradients\.on_pre_optimizer_step"):
         trainer_with(tmp_path, Gradients)
+    with pytest.warns(UserWarning, match="Own will not get on_optimizer_step"):
+        trainer_with(tmp_path, type("Own", (Timer,), {}))
     with pytest.warns(UserWarning, match="Nothing is reported to trackio"):
         trainer_with(tmp_path, report_to="trackio")
     with pytest.raises(waggle.Error, match="Invalid callback: a function"):

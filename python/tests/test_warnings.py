@@ -200,7 +200,7 @@ def test_a_strict_estimator_stops_before_step_one_unless_the_warning_is_allowed(
 
 def test_a_strict_trl_script_stops_and_records_what_it_allows(spark, tmp_path):
     class Gradients(TrainerCallback):
-        def on_pre_optimizer_step(self, args, state, control, **others):
+        def on_substep_end(self, args, state, control, **others):
             raise AssertionError
 
     args = SFTConfig(tmp_path / "out", strict=True, group_by_length=True, allow_warnings=["setting-without-effect"], **FAST)

@@ -11,6 +11,10 @@ from waggle.trl._state import TrainerControl, TrainerState
 
 # These happen within Spark tasks.
 _UNDELIVERED = ("on_substep_end", "on_pre_optimizer_step", "on_optimizer_step", "on_prediction_step")
+# In these, a callback can change the gradients or the weights of an update.
+_OF_UPDATES = ("on_pre_optimizer_step", "on_optimizer_step")
+# The callbacks of these libraries only observe an update, unlike those of PEFT or of libraries that prune.
+_OBSERVERS = ("transformers", "trl", "wandb", "mlflow", "trackio", "swanlab", "clearml", "comet_ml", "neptune", "aim", "dvclive")
 
 _RATE = "on_log gets learning_rate and grad_norm"
 _INSTEAD = {
@@ -47,11 +51,11 @@ class CallbackHandler:
         self.callbacks: list[Any] = []
 
     def add_callback(self, callback: Any) -> None:
-        """Appends a callback, or a new instance of its class. Warns of what will not work."""
+        """Appends a callback, or a new instance of its class. Refuses or warns of what will not work."""
         added = callback() if isinstance(callback, type) else callback
         if not any(attribute.startswith("on_") for attribute in dir(added)):
             raise Error(f"Invalid callback: a {type(added).__name__} (must be a TrainerCallback)")
-        warn_of_limits(added)
+        check_limits(added)
         self.callbacks.append(added)
 
     def pop_callback(self, callback: Any) -> Any:
@@ -93,10 +97,16 @@ class CallbackHandler:
                 vars(self.callbacks[index]).update(state.get("attributes", {}))
 
 
-def warn_of_limits(callback: Any) -> None:
-    """Warns of what a callback expects and will not get."""
+def check_limits(callback: Any) -> None:
+    """Warns of the events that a callback will not get. Raises Error if training may differ without them."""
     name = type(callback).__name__
-    methods = {key for base in type(callback).__mro__ if base.__name__ != "TrainerCallback" for key in vars(base)}
-    if missed := [event for event in _UNDELIVERED if event in methods]:
+    bases = [base for base in reversed(type(callback).__mro__) if base.__name__ != "TrainerCallback"]
+    packages = {key: base.__module__.partition(".")[0] for base in bases for key in vars(base)}
+    if refused := [event for event in _OF_UPDATES if event in packages and packages[event] not in _OBSERVERS]:
+        raise Error(
+            f"Cannot call {name}.{refused[0]}: updates run on Spark's executors, so it could not change their gradients or"
+            " weights (remove the method; to observe training, use on_step_end, or on_log, which gets grad_norm)"
+        )
+    if missed := [event for event in _UNDELIVERED if event in packages]:
         message = f"{name} will not get {', '.join(missed)}: only Spark's executors see them (use on_step_end or on_evaluate)"
         warn(RunWarning("callback-event-not-delivered", message))

@@ -182,7 +182,7 @@ class Trainer(Outputs, metaclass=_TrainerType):
     def _train(self, resume_from_checkpoint: bool | PathLike | None, pickles: str) -> TrainOutput:
         plan = self._checked_plan(self._dataset("eval_dataset"))
         for callback in self.callback_handler.callbacks:
-            _handler.warn_of_limits(callback)
+            _handler.check_limits(callback)
         _ending.rehearse(plan, self._tokenizer)
         if self.args.push_to_hub:
             self._open_repository()
