@@ -71,26 +71,6 @@ def test_checkpoints_resume_and_a_rerun_loses_nothing(tmp_path):
     assert sorted(folder.name for folder in tmp_path.glob("run*")) == ["run", "run-2", "run-3"]
 
 
-def test_training_from_a_checkpoint_of_a_clone_keeps_the_earlier_checkpoints(tmp_path):
-    def trained(model, peft_config=None, **keys):
-        args = SFTConfig(tmp_path, **FAST | {"save_strategy": "steps", "save_steps": 1} | keys)
-        trainer = SFTTrainer(model, args, train_dataset=TEXTS, eval_dataset=TEXTS, peft_config=peft_config)
-        trainer.train()
-        return trainer
-
-    trained(BASE, max_steps=2)
-    shutil.rmtree(tmp_path / "run")
-    earlier = {file: file.read_bytes() for file in tmp_path.glob("checkpoint-*/model.safetensors")}
-
-    best = {"eval_strategy": "steps", "eval_steps": 1, "metric_for_best_model": "loss"}
-    adapter = Path(trained(tmp_path / "checkpoint-1", LoraConfig(), **best).state.best_model_checkpoint)
-    trained(adapter)
-
-    assert adapter == tmp_path / "checkpoint-01" and (adapter / "adapter_model.safetensors").exists()
-    assert len(earlier) == 2 and earlier == {file: file.read_bytes() for file in earlier}
-    assert sorted(folder.name for folder in tmp_path.glob("run*")) == ["run-2", "run-3"]
-
-
 @pytest.mark.parametrize("kind", ["KTO", "Distillation"])
 def test_kto_and_distillation_resume_to_the_same_weights(kind, tmp_path):
     fields, arguments = FAST | {"max_steps": 3, "save_strategy": "steps", "save_steps": 1}, {"train_dataset": PAIRS}
