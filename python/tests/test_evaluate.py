@@ -97,6 +97,8 @@ def test_rows_that_a_run_or_its_predecessor_trained_on_count_for_no_model(spark,
         waggle.evaluate(later, more)
 
     later.save(str(tmp_path / "copy"))
+    for _ in range(2):
+        waggle.Model.load(tmp_path / "copy").write().overwrite().save(str(tmp_path / "copy"))
     with pytest.raises(waggle.Error, match="no row is left without those in the training data of model"):
         waggle.evaluate(tmp_path / "copy", more)
     (tmp_path / "later").rename(tmp_path / "moved")

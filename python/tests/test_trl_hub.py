@@ -138,6 +138,8 @@ def test_an_upload_or_a_commit_of_output_dir_leaves_out_the_runs(hub, tmp_path):
     ).read_text() == "*.log\n/inputs/from-memory-*/\n/**/replaced-????????/\n/run/\n/run-2/\n/run-3/\n"
     assert {path.partition("/")[0] for path in [*hub.files, *added]} == {".gitignore", "checkpoint-1"}
     assert "checkpoint-1/adapter_model.safetensors" in hub.files
+    assert (output / "checkpoint-1/.cache/huggingface/waggle_origin.txt").read_text() == f"file:{output}/run-3"
+    assert not [path for path in [*hub.files, *added] if ".cache" in path]
 
 
 @pytest.mark.usefixtures("spark")

@@ -122,10 +122,10 @@ class Outputs(Events):
             self._policy.save(folder, _runs.checkpoint(self._run, self._running.step))
 
     def _write_records(self, folder: Folder) -> None:
-        """Writes the config and the names of the warnings. Neither is uploaded, because the config names local paths."""
+        """Writes the config, the run's path and the names of its warnings. None is uploaded, because they name local paths."""
         _training_args.write(folder, self.args)
         if self._policy.source:
-            call(any_session(), "runs.copyWarnings", self._run.uri, folder.uri)
+            call(any_session(), "runs.recordIn", self._run.uri, folder.uri)
 
     def _write_card(self, folder: str, model_name: str | None = None, **card: Any) -> None:
         name = model_name or self.hub_model_id or self._repository

@@ -84,6 +84,21 @@ class LearnedQuestionsIT {
     }
 
     @Test
+    void anExportOfAnExportKnowsItsRunUnlessThatIsOnAnotherFileSystem() throws IOException {
+        String once = folder.resolve("once").toString();
+        String twice = folder.resolve("twice").toString();
+        assertThat(Waggle.run("export", first, "--out=" + once).code()).isZero();
+        assertThat(Waggle.run("export", once, "--out=" + twice).code()).isZero();
+        Path rows = file("exported.jsonl", 58, 62, TEXT::formatted);
+        Path origin = Path.of(twice, ".cache/huggingface/waggle_origin.txt");
+
+        assertThat(origin).hasContent("file:%s/checkpoints/step-000001/policy".formatted(first));
+        assertThat(scored(twice, rows)).containsExactly(60, 61);
+        Files.writeString(origin, "viewfs:" + first);
+        assertThat(scored(twice, rows)).containsExactly(58, 59, 60, 61);
+    }
+
+    @Test
     void aFewNewQuestionsAreNotAllHeldOut() throws IOException {
         assertThat(heldOut(trained("three", first, file("three.jsonl", 0, 63, TEXT::formatted))))
                 .hasSize(1);

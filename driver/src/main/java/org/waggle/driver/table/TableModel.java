@@ -357,7 +357,7 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
 
     /** As {@link #save}, but leaves the model's standard files as they were in training, as TRL does. */
     public void saveAsTrained(ModelExport export) {
-        export.write(model.model(), model.settingsFiles());
+        model.write(export, model.settingsFiles());
     }
 
     private static JavaSparkContext context(Dataset<Row> table) {

@@ -24,6 +24,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
 import org.waggle.common.warning.WarningKind;
 import org.waggle.common.weights.WeightFiles;
+import org.waggle.executor.model.ModelOrigin;
 import org.waggle.executor.model.export.ModelExport;
 
 /**
@@ -115,6 +116,11 @@ final class ModelBackup {
                         .forEach(file -> names.add(name + "/" + file.getPath().getName()));
             }
         }
+        for (String name : ModelOrigin.NAMES) {
+            if (files.exists(new Path(model, name))) {
+                names.add(name);
+            }
+        }
         return names;
     }
 
@@ -122,7 +128,9 @@ final class ModelBackup {
         File kept = new File(folder, name);
         names.add(name);
         Files.createDirectories(kept.getParentFile().toPath());
-        kept.getParentFile().deleteOnExit();
+        for (int end = name.indexOf('/'); end > 0; end = name.indexOf('/', end + 1)) {
+            new File(folder, name.substring(0, end)).deleteOnExit();
+        }
         kept.deleteOnExit();
         if (!"file".equals(file.toUri().getScheme())
                 || !link(kept, new File(file.toUri().getPath()))) {

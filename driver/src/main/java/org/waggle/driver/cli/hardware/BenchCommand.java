@@ -132,7 +132,7 @@ public final class BenchCommand implements Callable<Integer> {
                         .plain()
                         .model()
                         .named("policy");
-        new InferenceModel(model, Precision.FLOAT32, Map.of(), Map.of(), "", null, false).requireLanguageModel();
+        new InferenceModel(model, Precision.FLOAT32, Map.of(), Map.of(), "", null, false, "").requireLanguageModel();
         model.hints().forEach(ModelOptions::printHint);
         if (report != null) {
             return report(recipe, model, report);

@@ -19,16 +19,15 @@ import org.waggle.common.recipe.yaml.YamlPath;
 import org.waggle.common.storage.Json;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.model.ModelFolder;
+import org.waggle.executor.model.ModelOrigin;
 import org.waggle.executor.model.RunFolders;
 
 /** Follows a model back through the runs that trained it. Their recipes may name classes that are missing here. */
 record RunLineage(Storage storage) {
-    private static final String PARAMS = "metadata/part-00000";
-
     /**
      * Returns the readable snapshots that the models' runs, and those that they continued from, have trained on.
      *
-     * @param models each a run, a checkpoint, its model or a saved Spark ML stage; any other model has none
+     * @param models each a run, a checkpoint, its model, or an export or saved stage of one; any other has none
      */
     List<Path> snapshots(List<String> models) {
         Set<Path> snapshots = new LinkedHashSet<>();
@@ -65,22 +64,15 @@ record RunLineage(Storage storage) {
                 .toList();
     }
 
-    /**
-     * Returns the source in a saved stage's Params. Anyone may have written those, so they cannot name another file
-     * system.
-     */
+    /** Returns a saved model's {@link ModelOrigin}. Anyone may have written it, so it cannot name another file system. */
     private List<String> savedFrom(String source) {
         Path named = storage.qualified(source);
-        Path stage = named.getName().equals(RunFolders.OF_STAGE) && !storage.exists(new Path(named, PARAMS))
-                ? named.getParent()
-                : named;
-        String earlier = json(new Path(stage, PARAMS)).at("/paramMap/source").asText();
-        String own = stage.toString()
-                .substring(
-                        0, stage.toString().length() - stage.toUri().getPath().length());
-        return earlier.matches("(?s)(%s|file:(//)?)?/[^/].*".formatted(Pattern.quote(own)))
-                ? List.of(earlier)
-                : List.of();
+        String own = named.toString().substring(0, named.toString().length() - named.toUri().getPath().length());
+        return Stream.of(named, new Path(named, RunFolders.OF_STAGE))
+                .map(folder -> new ModelOrigin(storage, folder).read())
+                .filter(earlier -> earlier.matches("(?s)(%s|file:(//)?)?/[^/].*".formatted(Pattern.quote(own))))
+                .limit(1)
+                .toList();
     }
 
     private JsonNode json(Path file) {

@@ -21,6 +21,7 @@ import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.LogitRules;
 import org.waggle.executor.engine.config.ClassifierConfig;
 import org.waggle.executor.model.Model;
+import org.waggle.executor.model.ModelOrigin;
 import org.waggle.executor.model.QuantizedModels;
 import org.waggle.executor.model.SavedSettings;
 import org.waggle.executor.model.export.ModelExport;
@@ -39,6 +40,7 @@ import org.waggle.executor.model.unread.GenerationSettings;
  * @param labelType the Spark type of the labels that it has learned, as DDL; empty for none
  * @param limits where its completions ended in training; null if that is unknown
  * @param isCheckpoint whether it was read from a run's folder, where it has the generation settings of its base
+ * @param origin its {@link ModelOrigin}; empty if that is unknown
  */
 public record InferenceModel(
         Model model,
@@ -47,7 +49,8 @@ public record InferenceModel(
         Map<String, String> extract,
         String labelType,
         @Nullable CompletionLimits limits,
-        boolean isCheckpoint)
+        boolean isCheckpoint,
+        String origin)
         implements Serializable {
     /** Tokens whose logits are held at once. */
     public static final int HEAD_CHUNK_TOKENS = 1024;
@@ -67,8 +70,15 @@ public record InferenceModel(
         ServingFiles serving = serving(export.contents());
         Map<String, String> files = new TreeMap<>(settings);
         files.putAll(serving.files());
-        export.write(model, files);
+        write(export, files);
         return serving;
+    }
+
+    /** Writes the model with its origin and some further texts, by file name. */
+    public void write(ModelExport export, Map<String, String> further) {
+        Map<String, String> files = new TreeMap<>(further);
+        files.putAll(ModelOrigin.files(origin));
+        export.write(model, files);
     }
 
     /**
@@ -134,18 +144,18 @@ public record InferenceModel(
 
     /** Overrides the precision. */
     public InferenceModel in(Precision other) {
-        return new InferenceModel(model, other, columns, extract, labelType, limits, isCheckpoint);
+        return new InferenceModel(model, other, columns, extract, labelType, limits, isCheckpoint, origin);
     }
 
     /** Returns a copy with another quantization; AUTO keeps the current quantization. */
     public InferenceModel in(Quantization other) {
         return new InferenceModel(
-                QuantizedModels.of(model, other), precision, columns, extract, labelType, limits, isCheckpoint);
+                QuantizedModels.of(model, other), precision, columns, extract, labelType, limits, isCheckpoint, origin);
     }
 
     /** Returns a copy that reads rows as if it had been trained with these columns, expressions and type of labels. */
     public InferenceModel reading(Map<String, String> roles, Map<String, String> expressions, String type) {
-        return new InferenceModel(model, precision, roles, expressions, type, limits, isCheckpoint);
+        return new InferenceModel(model, precision, roles, expressions, type, limits, isCheckpoint, origin);
     }
 
     /** Passes text prompts to the model without a chat template. */
@@ -155,7 +165,7 @@ public record InferenceModel(
 
     /** Overrides the prompt format. */
     public InferenceModel with(PromptRecipe prompts) {
-        return new InferenceModel(model.with(prompts), precision, columns, extract, labelType, limits, isCheckpoint);
+        return new InferenceModel(model.with(prompts), precision, columns, extract, labelType, limits, isCheckpoint, origin);
     }
 
     /**

@@ -20,6 +20,7 @@ import org.waggle.executor.engine.config.ClassifierConfig;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.ModelChoice;
 import org.waggle.executor.model.ModelFolder;
+import org.waggle.executor.model.ModelOrigin;
 import org.waggle.executor.model.ModelSource;
 import org.waggle.executor.model.RunFolders;
 import org.waggle.executor.model.SavedSettings;
@@ -68,7 +69,8 @@ public record ModelLoader(Storage storage) {
                 new SavedSettings(storage, folder).extract(),
                 trained.labelType(),
                 trained.limits().orElse(null),
-                found.run().isPresent());
+                found.run().isPresent(),
+ new ModelOrigin(storage, folder).read());
     }
 
     /**

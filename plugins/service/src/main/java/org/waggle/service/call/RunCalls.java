@@ -2,9 +2,11 @@ package org.waggle.service.call;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
+import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.util.ShutdownHookManager;
@@ -24,6 +26,7 @@ import org.waggle.driver.table.TableTraining;
 import org.waggle.driver.train.phase.PhasePlugin;
 import org.waggle.driver.train.store.RolloutReader;
 import org.waggle.driver.train.store.RolloutTable;
+import org.waggle.executor.model.ModelOrigin;
 import org.waggle.executor.model.RunFolders;
 import org.waggle.service.page.ServerPage;
 import org.waggle.service.run.JobOutput;
@@ -103,8 +106,11 @@ record RunCalls(Caller caller) {
         return new ModelWarnings(caller.storage(), run).read();
     }
 
-    void copyWarnings(String run, String model) {
-        new ModelWarnings(caller.storage(), run).copyTo(caller.path(model));
+    /** Records in a saved model's folder the run that trained it, and the names of that run's warnings. */
+    void recordIn(String run, String model) {
+        Path saved = caller.path(model);
+        new ModelWarnings(caller.storage(), run).copyTo(saved);
+        ModelOrigin.files(caller.path(run).toString()).forEach((name, text) -> caller.storage().replace(new Path(saved, name), text.getBytes(StandardCharsets.UTF_8)));
     }
 
     /** Returns the values of a run's recipe by dotted key, without secrets. */
