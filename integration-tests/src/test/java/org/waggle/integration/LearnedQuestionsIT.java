@@ -107,6 +107,47 @@ class LearnedQuestionsIT {
     }
 
     @Test
+    void newQuestionsThatAllHashBelowTheShareAreTrainedOnUnlessTheyAreMarked() throws IOException {
+        List<Integer> low = heldOut(trained("low", VllmRuns.MODEL.toString(), file("low.jsonl", 500, 600, TEXT::formatted)));
+        IntFunction<String> row = n -> TEXT.formatted(n < 60 ? n : low.get(n - 60));
+        IntFunction<String> marked = n -> row.apply(n).replace("}", n < 60 ? ",'split':'train'}" : ",'split':'test'}");
+
+        assertThat(heldOut(trained("lows", first, file("lows.jsonl", 0, 60 + low.size(), row))))
+                .isEmpty();
+        assertThat(heldOut(trained("marked", first, file("marked.jsonl", 0, 60 + low.size(), marked))))
+                .isEqualTo(low);
+    }
+
+    @Test
+    void aFoldersTestSplitIsHeldOutWithoutWhatTheInitialModelHasLearned() throws IOException {
+        file("splits/train.jsonl", 400, 420, TEXT::formatted);
+        file("splits/test.jsonl", 57, 62, TEXT::formatted);
+        assertThat(heldOut(trained("split", first, folder.resolve("splits")))).containsExactly(60, 61);
+
+        file("splits/test.jsonl", 57, 60, TEXT::formatted);
+        assertThat(training("unsplit", first, folder.resolve("splits")).err())
+                .contains("the initial model was trained on their questions");
+    }
+
+    @Test
+    void aCheckOfASampleStopsWhereTrainingWould() throws IOException {
+        Path many = file("many.jsonl", 0, 21_000, n -> TEXT.formatted(n % 60));
+
+        assertThat(waggle("check", "--method=sft", "--model=" + first, "--data=" + many)
+                        .err())
+                .contains("the initial model was trained on their questions");
+    }
+
+    @Test
+    void theLossOfAPhasesOwnTaskIsNotMeasuredOnLearnedQuestions() throws IOException {
+        String keys = "task: {path: '%s', held-out: 0}, evaluators: {}, phases: [{type: sft, task: {path: '%s', held-out: 0.5}}]"
+                .formatted(file("run.jsonl", 400, 404, TEXT::formatted), file("own.jsonl", 0, 60, TEXT::formatted));
+
+        assertThat(waggle("evaluate", first, "--recipe=" + recipe("own", keys)).err())
+                .contains("own.jsonl to evaluate: the model was trained on all of them");
+    }
+
+    @Test
     void aRecipeIsScoredWithoutWhatTheModelHasLearned() throws IOException {
         Path rows = file("recipe.jsonl", 0, 62, TEXT::formatted);
         String recipe = "--recipe=" + recipe("evaluated", "task: '%s', phases: [%s]".formatted(rows, DataPreview.GRPO));

@@ -174,11 +174,9 @@ public final class Datasets {
         return preparing(snapshot, log, () -> rows.writeToTrain(snapshot, folder));
     }
 
-    /** Snapshots a recipe's dataset to evaluate on. {@link #opened} then reuses that. */
-    public static void unseen(
-            JavaSparkContext spark, Recipe recipe, ModelSpec model, Path folder, UnseenRows.Choice rows, Log log) {
-        snapshot(spark, recipe.task(), model, RequiredColumns.of(recipe))
-                .ifPresent(snapshot -> preparing(snapshot, log, () -> rows.write(snapshot, folder)));
+    /** Snapshots a dataset to evaluate on. {@link #opened} then reuses that. */
+    public static void unseen(Snapshot snapshot, Path folder, UnseenRows.Choice rows, Log log) {
+        preparing(snapshot, log, () -> rows.write(snapshot, folder));
     }
 
     private static <T> T preparing(Snapshot snapshot, Log log, Supplier<T> work) {

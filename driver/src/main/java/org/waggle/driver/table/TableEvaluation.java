@@ -1,5 +1,7 @@
 package org.waggle.driver.table;
 
+import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apache.hadoop.fs.Path;
@@ -9,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.WeightedSums;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.snapshot.UnseenRows;
 import org.waggle.driver.run.evaluation.Evaluation;
 import org.waggle.driver.run.evaluation.ModelLoss;
 import org.waggle.driver.run.journal.Reports;
@@ -69,6 +72,9 @@ public record TableEvaluation(
         Path folder =
                 new RunFolders(storage).modelFolder(model, ModelChoice.NEWEST).folder();
         return new Evaluation.Subject(
-                trained, 0, ModelLoss.of(recipe, trained).map(loss -> loss.withReferenceOf(storage, folder)));
+                trained,
+                0,
+                ModelLoss.of(recipe, trained).map(loss -> loss.withReferenceOf(storage, folder)),
+                Optional.of(new UnseenRows(List.of(model))::writeAsRecipe));
     }
 }

@@ -105,7 +105,7 @@ record ReservedQuestions(Snapshot snapshot, DataOrigin trained) {
             if (SnapshotManifest.read(reader.storage(), new Path(run.folder()))
                     .filter(manifest -> manifest.counts().containsKey(RowStatus.TEST))
                     .isPresent()) {
-                reserved.add(read(reader, reader.origins().all(settings), RowValidator::askedIfMarked));
+                reserved.add(marked(reader));
             }
         } catch (RunException e) {
             // A begun run continues although its data are gone.
@@ -114,6 +114,11 @@ record ReservedQuestions(Snapshot snapshot, DataOrigin trained) {
             }
         }
         return reserved;
+    }
+
+    /** Returns what those rows of the training data ask that are marked as validation or test rows. */
+    static Dataset<Row> marked(Snapshot reader) {
+        return read(reader, reader.origins().all(reader.settings()), RowValidator::askedIfMarked);
     }
 
     private interface Reading extends Serializable {

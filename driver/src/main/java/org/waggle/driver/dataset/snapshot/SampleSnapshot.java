@@ -34,7 +34,7 @@ public record SampleSnapshot(Snapshot whole) {
         Snapshot sampled = whole.of(sample);
         SnapshotManifest manifest = sampled.writeData(folder, origin, List.of());
         manifest.write(whole.storage(), folder);
-        String lacking = lacking(sampled, manifest);
+        String lacking = lacking(sampled, manifest, folder);
         if (lacking.isEmpty()) {
             return sample;
         }
@@ -43,12 +43,15 @@ public record SampleSnapshot(Snapshot whole) {
         return RowSample.ALL;
     }
 
-    private String lacking(Snapshot sampled, SnapshotManifest manifest) {
+    private String lacking(Snapshot sampled, SnapshotManifest manifest, Path folder) {
         if (!manifest.hasTrainingExamples()) {
             return "usable training row";
         }
         if (sampled.split().cutoff() > 0 && !manifest.counts().containsKey(RowStatus.HELD_OUT)) {
             return "held-out row";
+        }
+        if (new UnseenRows(whole.required().consumers().starts()).rejectsHeldOut(sampled, folder)) {
+            return "held-out row that is new to the initial model";
         }
         return sampled.unseenColumns(manifest).stream()
                 .map("value for task.columns."::concat)

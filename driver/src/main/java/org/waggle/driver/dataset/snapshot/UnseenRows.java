@@ -39,58 +39,102 @@ public record UnseenRows(List<String> models) {
 
     /** Returns what the models' runs have trained on, for {@link Questions#shared}; empty if they have no runs. */
     public Optional<Dataset<Row>> trained(SparkSession spark) {
+        return stored(spark, Split.TRAIN);
+    }
+
+    private Optional<Dataset<Row>> stored(SparkSession spark, Split split) {
         List<String> files = new RunLineage(HadoopSettings.storage(spark))
                 .snapshots(models).stream()
                         .map(DriverFiles.of(spark)::readable)
-                        .flatMap(data -> files(spark, data, Split.TRAIN).stream())
+                        .flatMap(data -> files(spark, data, split).stream())
                         .toList();
         return files.isEmpty() ? Optional.empty() : Optional.of(asked(spark, files));
     }
 
     /** Returns what the problems in some files of snapshots ask. */
-    static Dataset<Row> asked(SparkSession spark, List<String> files) {
+    private static Dataset<Row> asked(SparkSession spark, List<String> files) {
+        return asked(PreviousHeldOut.rows(spark, files, 1));
+    }
+
+    private static Dataset<Row> asked(Dataset<Row> rows) {
         return Questions.askedBy(
-                PreviousHeldOut.rows(spark, files, 1),
-                row -> List.of(ValidatedRows.problem(row)).iterator());
+                rows, row -> List.of(ValidatedRows.problem(row)).iterator());
     }
 
     /**
      * Writes a snapshot to train on. Unless the user has stated the split, it holds out no question that the models
-     * have learned. A table whose share is less than a row, or with a single new question, may then hold out nothing.
+     * have learned, and hashes do not select all new ones. A table whose share is less than a row, or with very few new
+     * questions, may then hold out nothing.
      */
     public SnapshotManifest writeToTrain(Snapshot snapshot, Path folder) {
         SnapshotManifest usual = snapshot.write(folder);
-        RowTask settings = snapshot.settings();
-        Optional<QuestionSet> seen = settings.heldOut() instanceof HeldOut.Marked && storesQuestions(snapshot)
-                ? seen(snapshot, folder, Split.HELD_OUT)
-                : Optional.empty();
-        if (seen.isEmpty()) {
+        if (!hasDefaultSplit(snapshot)) {
             return usual;
         }
-        SnapshotManifest written = rewritten(snapshot, folder, snapshot.split().without(seen.get()));
+        SnapshotManifest written = seen(snapshot, folder, Split.HELD_OUT)
+                .map(seen -> withoutLearned(snapshot, folder, seen))
+                .orElse(usual);
+        return trained(snapshot.session())
+                .filter(any -> snapshot.split().cutoff() > 0 && holdsOutRows(written))
+                .flatMap(trained -> withNewQuestions(snapshot, folder, trained))
+                .orElse(written);
+    }
+
+    private static SnapshotManifest withoutLearned(Snapshot snapshot, Path folder, QuestionSet seen) {
+        SnapshotManifest written = rewritten(snapshot, folder, snapshot.split().without(seen));
         if (!holdsOutRows(written)
-                && written.counts().getOrDefault(RowStatus.TRAIN, 0L)
-                                * snapshot.split().cutoff()
-                        >= 1
-                && (written.counts().containsKey(RowStatus.TEST) || unseen(snapshot, folder, seen.get()) == 0)) {
+                && written.counts().getOrDefault(RowStatus.TRAIN, 0L) * Split.HELD_OUT_SHARE >= 1
+                && (written.counts().containsKey(RowStatus.TEST) || unseen(snapshot, folder, seen) == 0)) {
             snapshot.storage().delete(folder);
             throw RunException.input(
                     "Cannot hold out rows of %s: the initial model was trained on their questions (give held-out data, or %s)",
-                    Table.described(settings.path()), Term.SET_ADVICE.of("task.held-out=0"));
+                    Table.described(snapshot.settings().path()), Term.SET_ADVICE.of("task.held-out=0"));
         }
         return written;
     }
 
     /**
-     * Writes a snapshot to evaluate on the split that a recipe takes from its training data. If the models have learned
+     * Writes the rows again, to train on the new questions, if hashes have held out all of them. A question that the
+     * models' runs have held out is not new, so a run that continues on the same table keeps their split.
+     */
+    private Optional<SnapshotManifest> withNewQuestions(Snapshot snapshot, Path folder, Dataset<Row> trained) {
+        SparkSession spark = snapshot.session();
+        Dataset<Row> heldOut = PreviousHeldOut.rows(spark, files(spark, folder, Split.HELD_OUT), 1);
+        Dataset<Row> added = stored(spark, Split.HELD_OUT)
+                .map(before -> without(heldOut, Questions.shared(asked(heldOut), before)))
+                .orElse(heldOut);
+        if (added.isEmpty()
+                || !hasLearnedAll(spark, folder, Split.TRAIN)
+                || !ReservedQuestions.marked(snapshot).isEmpty()) {
+            return Optional.empty();
+        }
+        QuestionSet toTrain = Questions.shared(asked(spark, files(spark, folder)), trained.union(asked(added)));
+        return Optional.of(rewritten(snapshot, folder, snapshot.split().without(toTrain)));
+    }
+
+    /** Returns whether {@link #writeToTrain} would keep none of the rows that a folder's snapshot holds out. */
+    boolean rejectsHeldOut(Snapshot snapshot, Path folder) {
+        return hasDefaultSplit(snapshot) && hasLearnedAll(snapshot.session(), folder, Split.HELD_OUT);
+    }
+
+    private boolean hasLearnedAll(SparkSession spark, Path folder, Split split) {
+        List<String> files = files(spark, folder, split);
+        return !files.isEmpty()
+                && trained(spark)
+                        .filter(trained -> Questions.areAllShared(asked(spark, files), trained))
+                        .isPresent();
+    }
+
+    /**
+     * Writes a snapshot to evaluate on the split that a recipe takes from its task. If the models have learned
      * one of those rows, about as many are held out of the others.
      */
     public SnapshotManifest writeAsRecipe(Snapshot snapshot, Path folder) {
         SnapshotManifest usual =
                 new UnseenRows(snapshot.required().consumers().starts()).writeToTrain(snapshot, folder);
-        Optional<QuestionSet> seen = snapshot.settings().heldOut().splitsTrainingData() && storesQuestions(snapshot)
-                ? seen(snapshot, folder, Split.HELD_OUT)
-                : Optional.empty();
+        boolean isHashed = snapshot.settings().heldOut().splitsByHash() && storesQuestions(snapshot);
+        Optional<QuestionSet> seen =
+                isHashed || hasDefaultSplit(snapshot) ? seen(snapshot, folder, Split.HELD_OUT) : Optional.empty();
         if (seen.isEmpty()) {
             return usual;
         }
@@ -123,6 +167,14 @@ public record UnseenRows(List<String> models) {
         return written;
     }
 
+    /** By default, a folder with a held-out split is named as its own held-out data. */
+    private static boolean hasDefaultSplit(Snapshot snapshot) {
+        RowTask task = snapshot.settings();
+        boolean isOfFolder =
+                task.heldOut() instanceof HeldOut.Files files && files.path().equals(task.path());
+        return (isOfFolder || task.heldOut() instanceof HeldOut.Marked) && storesQuestions(snapshot);
+    }
+
     private static boolean storesQuestions(Snapshot snapshot) {
         Preprocessing preprocessing = snapshot.settings().preprocessing();
         return preprocessing instanceof Preprocessing.Standard
@@ -145,10 +197,13 @@ public record UnseenRows(List<String> models) {
     /** Counts the other rows of a folder's snapshot. */
     private static long unseen(Snapshot snapshot, Path folder, QuestionSet seen) {
         SparkSession spark = snapshot.session();
-        FilterFunction<Row> isNew = row -> !seen.contains(ValidatedRows.problem(row));
-        return PreviousHeldOut.rows(spark, files(spark, folder), 1)
-                .filter(isNew)
+        return without(PreviousHeldOut.rows(spark, files(spark, folder), 1), seen)
                 .count();
+    }
+
+    private static Dataset<Row> without(Dataset<Row> rows, QuestionSet known) {
+        FilterFunction<Row> isNew = row -> !known.contains(ValidatedRows.problem(row));
+        return rows.filter(isNew);
     }
 
     private static SnapshotManifest rewritten(Snapshot snapshot, Path folder, RowSplit split) {

@@ -144,6 +144,11 @@ public final class Questions {
                         .map(Questions::collected));
     }
 
+    /** Returns whether all {@code own} rows are {@link #shared}, without collecting them. */
+    public static boolean areAllShared(Dataset<Row> own, Dataset<Row> others) {
+        return withShared(own, others, rows -> own.select(ROW).except(rows).isEmpty());
+    }
+
     private static QuestionSet collected(Dataset<Row> rows) {
         return QuestionSet.of(
                 JavaSparkContext.fromSparkContext(rows.sparkSession().sparkContext()), rows.as(Encoders.DOUBLE()));

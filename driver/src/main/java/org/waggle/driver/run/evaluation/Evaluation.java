@@ -19,6 +19,7 @@ import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.TemporaryData;
 import org.waggle.driver.dataset.snapshot.UnseenRows;
 import org.waggle.driver.dataset.tables.TableSnapshots;
+import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.run.input.StoredCode;
 import org.waggle.driver.run.input.StoredPaths;
 import org.waggle.driver.run.memory.PlacedRun;
@@ -97,7 +98,7 @@ public final class Evaluation {
      *
      * @param step seeds the sampling; a checkpoint's step reproduces the run's evaluation at that step
      * @param loss the validation loss to compute in addition to the evaluators
-     * @param rows chooses the rows, unless a run's snapshot is used
+     * @param rows chooses the rows of the recipe's task and of the loss's phase, unless a run's snapshot is used
      */
     public record Subject(Model model, int step, Optional<ModelLoss> loss, Optional<UnseenRows.Choice> rows) {
         /** Creates a subject that is evaluated on the task's held-out split. */
@@ -147,7 +148,9 @@ public final class Evaluation {
                 .filter(data -> Datasets.areAt(HadoopSettings.storage(spark), data))
                 .map(new DriverFiles(spark)::readable);
         if (stored.isEmpty()) {
-            subject.rows().ifPresent(rows -> Datasets.unseen(spark, bound, model, own, rows, log));
+            subject.rows()
+                    .ifPresent(rows -> Datasets.snapshot(spark, bound.task(), model, RequiredColumns.of(bound))
+                            .ifPresent(snapshot -> Datasets.unseen(snapshot, own, rows, log)));
         }
         return Datasets.opened(spark, bound, model, stored.orElse(own), log);
     }
@@ -168,7 +171,9 @@ public final class Evaluation {
             SortedMap<String, Measurement> measured = ScoringRoom.inJobs(
                             context.spark(), plan.scoringBytes(), () -> stage.run(subject.step(), policies))
                     .get(0);
-            subject.loss().ifPresent(loss -> measured.putAll(loss.measure(session, policies, initial, scratch)));
+            subject.loss()
+                    .ifPresent(
+                            loss -> measured.putAll(loss.measure(session, policies, initial, subject.rows(), scratch)));
             return measured;
         } finally {
             session.update().release(policies);

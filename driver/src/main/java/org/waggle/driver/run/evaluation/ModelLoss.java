@@ -17,6 +17,8 @@ import org.waggle.common.recipe.ReferenceRecipe;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.Datasets;
+import org.waggle.driver.dataset.snapshot.UnseenRows;
+import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.run.session.Session;
 import org.waggle.driver.spark.files.DriverFiles;
 import org.waggle.driver.spark.state.Policies;
@@ -87,22 +89,33 @@ public record ModelLoss(String phase, Optional<Path> reference, Optional<Path> d
 
     /** Returns the validation metrics that would be logged at the end of the phase; empty if no row is held out. */
     SortedMap<String, Measurement> measure(
-            Session session, Policies policies, Supplier<List<Model>> initial, Path scratch) {
+            Session session,
+            Policies policies,
+            Supplier<List<Model>> initial,
+            Optional<UnseenRows.Choice> rows,
+            Path scratch) {
         RunContext context = session.context();
         context.describe("evaluate loss");
         return context.recipe().phases().stream()
                 .filter(each -> each.name().equals(phase))
                 .findFirst()
-                .flatMap(own -> Validation.of(
-                        context,
-                        own,
-                        () -> data.map(new DriverFiles(context.spark())::readable)
-                                .orElse(scratch),
-                        Evaluation.progress()))
+                .flatMap(own ->
+                        Validation.of(context, own, () -> ownData(context, own, rows, scratch), Evaluation.progress()))
                 .map(validation -> validation
                         .atEnd(stage(session, validation.phase(), policies, initial))
                         .get(0))
                 .orElseGet(TreeMap::new);
+    }
+
+    private Path ownData(RunContext context, PhaseRecipe own, Optional<UnseenRows.Choice> rows, Path scratch) {
+        if (data.isPresent()) {
+            return new DriverFiles(context.spark()).readable(data.get());
+        }
+        RequiredColumns required = RequiredColumns.of(context.recipe(), own);
+        rows.ifPresent(choice -> Datasets.snapshot(
+                        context.spark(), own.task(), context.specs().get(0), required)
+                .ifPresent(snapshot -> Datasets.unseen(snapshot, scratch, choice, Evaluation.progress())));
+        return scratch;
     }
 
     private ValidationStage stage(Session session, PhaseRecipe own, Policies policies, Supplier<List<Model>> initial) {
