@@ -78,6 +78,26 @@ class ChangedInputsIT {
         assertThat(changes().findFirst().orElseThrow()).contains("may have changed, and cannot be read now", "b.jsonl");
     }
 
+    @Test
+    void rowsThatEarlierRulesStoredHaveChangedOnlyIfTheirNumberHas() throws IOException {
+        Files.createDirectories(folder.resolve("data"));
+        Files.writeString(folder.resolve("recipe.yaml"), RECIPE.formatted(folder));
+        Files.writeString(folder.resolve("own.py"), REWARD.formatted(0));
+        Files.writeString(folder.resolve("plain.py"), REWARD.formatted(0));
+        Files.write(folder.resolve("data/a.jsonl"), sums(0, 6));
+        Files.write(folder.resolve("test.jsonl"), sums(6, 8));
+        assertThat(changes()).isEmpty();
+        Path manifest = folder.resolve("run/data/manifest.json");
+        Files.writeString(manifest, Files.readString(manifest).replaceFirst("\"version\" ?: ?\\d+", "\"version\": 2"));
+
+        // These rows stand for the same ones as other rules would write them.
+        Files.write(folder.resolve("data/a.jsonl"), sums(10, 16));
+        assertThat(changes()).singleElement().asString().contains("an earlier release stored its rows by other rules");
+
+        Files.write(folder.resolve("data/a.jsonl"), sums(0, 5));
+        assertThat(restart().err()).contains("has finished with other data", "5 usable rows instead of 6");
+    }
+
     private static List<String> sums(int from, int to) {
         return IntStream.range(from, to)
                 .mapToObj(n -> "{\"prompt\": \"%d+0=\", \"completion\": \"%d\"}".formatted(n, n))

@@ -205,7 +205,7 @@ public enum WarningKind {
     CHANGED_CODE_USED(
             "A function of a `waggle.trl` trainer, or a reward that runs in the script, was edited after the run started. The run continues with the new code, and records from which step. To train on one reward throughout, restore it or start another run."),
     RESUMED_WITHOUT_COMPARISON(
-            "A resumed run uses its stored data and code, but could not check whether yours are still the same: it has no record of them, the rows are passed in another form, or they cannot be read now. If you have changed them, start another run."),
+            "A resumed run uses its stored data and code, but could not check whether yours are still the same: it has no record of them, the rows are passed in another form, an earlier release stored them by other rules, or they cannot be read now. If you have changed them, start another run."),
 
     // Python and Spark ML programs
     SETTING_WITHOUT_EFFECT(

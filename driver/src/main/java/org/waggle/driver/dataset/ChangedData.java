@@ -76,13 +76,9 @@ public record ChangedData(JavaSparkContext spark, RunFolder run, Log log) {
             return List.of();
         }
         try {
-            if (!mayDiffer(rows, stored)) {
-                return List.of();
-            }
-            return SnapshotMigration.lacksRepeats(
-                            SnapshotManifest.read(storage(), stored).orElseThrow())
-                    ? uncompared(rows, "its repeated rows were not stored", "")
-                    : differences(recipe, task, besideStored(required), stored);
+            return mayDiffer(rows, stored)
+                    ? differences(recipe, task, rows, besideStored(required), stored)
+                    : List.of();
         } catch (RunException e) {
             if (e.kind() == FailureKind.STOPPED) {
                 throw e;
@@ -109,20 +105,27 @@ public record ChangedData(JavaSparkContext spark, RunFolder run, Log log) {
                         .strip()));
     }
 
-    private List<Warning> differences(Recipe recipe, Task task, RequiredColumns required, Path stored) {
+    private List<Warning> differences(Recipe recipe, Task task, RowTask rows, RequiredColumns required, Path stored) {
         try (TemporaryData fresh = new TemporaryData(spark)) {
             ModelSpec model =
                     Models.ofRun(recipe.parts().get(0), storage(), run).get(0).spec();
             Path readable = new DriverFiles(spark).readable(stored);
             Map<String, Digest> before =
                     contents(Datasets.opened(spark, task, model, required, readable, log.progressOnly()));
-            return contents(Datasets.opened(spark, task, model, required, fresh.folder(), log.progressOnly()))
+            List<Warning> found = contents(Datasets.opened(spark, task, model, required, fresh.folder(), log.progressOnly()))
                     .entrySet()
                     .stream()
                     .filter(now -> !now.getValue().equals(before.get(now.getKey())))
                     .map(now -> warning(now.getKey(), before.getOrDefault(now.getKey(), Digest.NONE), now.getValue()))
                     .toList();
+            return found.isEmpty() || SnapshotMigration.showChange(manifest(stored), manifest(fresh.folder()))
+                    ? found
+                    : uncompared(rows, "an earlier release stored its rows by other rules", "");
         }
+    }
+
+    private SnapshotManifest manifest(Path snapshot) {
+        return SnapshotManifest.read(storage(), snapshot).orElseThrow();
     }
 
     private boolean mayDiffer(RowTask task, Path stored) {

@@ -124,6 +124,22 @@ class KeptValuesTest {
         assertThat(continued("phases.rl.type=dapo")).containsEntry("phases.rl.objective.clip-high", "0.28");
     }
 
+    @Test
+    void aRunThatBeganWithoutTheDefaultRewardDoesNotGetIt() {
+        String sft = """
+                models: {policy: SmolLM2-135M-Instruct}
+                task: {path: sums.jsonl, columns: {prompt: question}, label-col: sum, label-type: int}
+                phases: [{type: sft, steps: 5}]
+                """;
+        Recipe then = reader().read("my.yaml", sft, List.of("evaluators={}"));
+        BegunRun run = new BegunRun("stored", writer.write(then), Optional.of(sft), false, notes::add);
+
+        assertThat(then.rewards()).isEmpty();
+        assertThat(reader().read("my.yaml", sft, List.of()).rewards()).containsKey("label");
+        assertThat(keys(reader().continuing(Optional.of(run)).read("my.yaml", sft, List.of())))
+                .isEqualTo(keys(then));
+    }
+
     private Recipe stored() {
         return reader().read(
                         "my.yaml",

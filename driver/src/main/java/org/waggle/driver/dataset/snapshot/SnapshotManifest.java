@@ -22,7 +22,7 @@ import org.waggle.driver.dataset.validation.RowStatus;
 /**
  * Lists a snapshot's contents. It is written last, as {@code manifest.json}, and commits the snapshot.
  *
- * @param version the format version
+ * @param version of the format, and of the rules that decide which rows are stored and how
  * @param settings the recipe's task as human-readable text
  * @param counts row counts by status
  * @param parts the snapshot's files, in order
@@ -46,7 +46,7 @@ public record SnapshotManifest(
         SourceColumns sourceColumns,
         List<Warning> warnings,
         int longestTokens) {
-    static final int VERSION = 2;
+    static final int VERSION = 3;
 
     /** The prefix of the dataset summary's line that lists the length limits for rows. */
     public static final String LENGTH_LIMITS = "length limits: ";

@@ -1,7 +1,8 @@
 package org.waggle.driver.dataset.snapshot;
 
+import java.util.List;
+import org.apache.hadoop.fs.Path;
 import org.waggle.common.data.Problem;
-import org.waggle.driver.dataset.validation.RowStatus;
 import org.waggle.executor.text.tokenizer.ReservedExtra;
 
 /** How the snapshots of earlier releases differ. */
@@ -14,10 +15,21 @@ public final class SnapshotMigration {
     }
 
     /**
-     * Returns whether a snapshot's repeats were dropped, and counted as {@link RowStatus#DUPLICATE}, so that no new
-     * snapshot of the same data would equal it.
+     * Returns whether the data must have changed if a fresh snapshot has other problems than a stored one. Earlier rules
+     * dropped and rewrote other rows, so then only the number of rows in the same files or tables tells.
      */
-    public static boolean lacksRepeats(SnapshotManifest manifest) {
-        return manifest.counts().containsKey(RowStatus.DUPLICATE);
+    public static boolean showChange(SnapshotManifest stored, SnapshotManifest fresh) {
+        return stored.version() == fresh.version() || (files(stored).equals(files(fresh)) && rows(stored) != rows(fresh));
+    }
+
+    private static List<String> files(SnapshotManifest manifest) {
+        return manifest.sources().stream()
+                .map(file -> new Path(file.path()).getName())
+                .sorted()
+                .toList();
+    }
+
+    private static long rows(SnapshotManifest manifest) {
+        return manifest.counts().values().stream().mapToLong(Long::longValue).sum();
     }
 }
