@@ -65,6 +65,7 @@ import org.waggle.executor.rollout.inference.SavedLimits;
  * @param observed collects the columns of the rows
  * @param sample the training rows to read; if it leaves some out, large held-out sets are sampled too
  * @param split divides the training data
+ * @param environmentRows is shared by the copies of a writer
  */
 public record Snapshot(
         JavaSparkContext spark,
@@ -73,7 +74,8 @@ public record Snapshot(
         RequiredColumns required,
         ObservedSchema observed,
         RowSample sample,
-        RowSplit split) {
+        RowSplit split,
+        EnvironmentRows environmentRows) {
     private static final long BUCKET_BYTES = 128L << 20;
 
     /** Creates a writer of all rows that has observed no columns yet. */
@@ -85,31 +87,30 @@ public record Snapshot(
                 required,
                 ObservedSchema.on(spark),
                 RowSample.ALL,
-                HeldOutCutoff.initial(settings.heldOut(), required.consumers(), RowSample.ALL));
+                HeldOutCutoff.initial(settings.heldOut(), required.consumers(), RowSample.ALL),
+                new EnvironmentRows());
     }
 
     /** Returns a writer of the given rows that has observed no columns yet. */
     Snapshot of(RowSample rows) {
-        return new Snapshot(
-                spark,
-                settings,
-                model,
-                required,
-                ObservedSchema.on(spark),
-                rows,
-                HeldOutCutoff.initial(settings.heldOut(), required.consumers(), rows));
+        RowSplit initial = HeldOutCutoff.initial(settings.heldOut(), required.consumers(), rows);
+        return with(ObservedSchema.on(spark), rows, initial);
+    }
+
+    private Snapshot with(ObservedSchema columns, RowSample rows, RowSplit rule) {
+        return new Snapshot(spark, settings, model, required, columns, rows, rule, environmentRows);
     }
 
     /** Returns a writer with another split that has observed no columns yet. */
     public Snapshot splitBy(RowSplit other) {
-        return new Snapshot(spark, settings, model, required, ObservedSchema.on(spark), sample, other);
+        return with(ObservedSchema.on(spark), sample, other);
     }
 
     /** Returns this writer, with the conversations in one split that are equal up to a number of replies. */
     Snapshot byOpenings(int replies) {
         RowSplit whole = new RowSplit(
                 split.cutoff(), split.marks(), spark.sc().longAccumulator(), replies, split.seen(), split.byQuestion());
-        return new Snapshot(spark, settings, model, required, observed, sample, whole);
+        return with(observed, sample, whole);
     }
 
     /** Writes the snapshot of all files into a folder, and its manifest last. */
@@ -119,9 +120,7 @@ public record Snapshot(
         boolean isHashed = split.cutoff() > 0 || settings.heldOut() instanceof HeldOut.Count;
         // A series keeps to whole prompts: its later runs must put each on the side where its first did.
         RowSplit rule = isHashed && !new FramedRows(this, all).differByFrame() ? split.ofQuestions() : split;
-        SnapshotManifest manifest = new HeldOutCutoff(
-                        new Snapshot(spark, settings, model, required, observed, sample, rule), all)
-                .writeAll(folder);
+        SnapshotManifest manifest = new HeldOutCutoff(with(observed, sample, rule), all).writeAll(folder);
         manifest.write(storage(), folder);
         return checked(manifest, all);
     }
@@ -265,7 +264,7 @@ public record Snapshot(
     }
 
     RowValidator validator(Source source, DataOrigin origin, boolean heldOut, int buckets) {
-        return validator(source, origin, heldOut, buckets, new EnvironmentRows(this).keys());
+        return validator(source, origin, heldOut, buckets, environmentRows.keys(this));
     }
 
     RowValidator validator(Source source, DataOrigin origin, boolean heldOut, int buckets, ProblemKeys keys) {
