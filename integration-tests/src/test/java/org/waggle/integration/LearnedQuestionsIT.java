@@ -108,7 +108,8 @@ class LearnedQuestionsIT {
 
     @Test
     void newQuestionsThatAllHashBelowTheShareAreTrainedOnUnlessTheyAreMarked() throws IOException {
-        List<Integer> low = heldOut(trained("low", VllmRuns.MODEL.toString(), file("low.jsonl", 500, 600, TEXT::formatted)));
+        List<Integer> low =
+                heldOut(trained("low", VllmRuns.MODEL.toString(), file("low.jsonl", 500, 600, TEXT::formatted)));
         IntFunction<String> row = n -> TEXT.formatted(n < 60 ? n : low.get(n - 60));
         IntFunction<String> marked = n -> row.apply(n).replace("}", n < 60 ? ",'split':'train'}" : ",'split':'test'}");
 
@@ -140,8 +141,11 @@ class LearnedQuestionsIT {
 
     @Test
     void theLossOfAPhasesOwnTaskIsNotMeasuredOnLearnedQuestions() throws IOException {
-        String keys = "task: {path: '%s', held-out: 0}, evaluators: {}, phases: [{type: sft, task: {path: '%s', held-out: 0.5}}]"
-                .formatted(file("run.jsonl", 400, 404, TEXT::formatted), file("own.jsonl", 0, 60, TEXT::formatted));
+        String keys =
+                "task: {path: '%s', held-out: 0}, evaluators: {}, phases: [{type: sft, task: {path: '%s', held-out: 0.5}}]"
+                        .formatted(
+                                file("run.jsonl", 400, 404, TEXT::formatted),
+                                file("own.jsonl", 0, 60, TEXT::formatted));
 
         assertThat(waggle("evaluate", first, "--recipe=" + recipe("own", keys)).err())
                 .contains("own.jsonl to evaluate: the model was trained on all of them");

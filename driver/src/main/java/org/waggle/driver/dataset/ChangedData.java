@@ -112,7 +112,8 @@ public record ChangedData(JavaSparkContext spark, RunFolder run, Log log) {
             Path readable = new DriverFiles(spark).readable(stored);
             Map<String, Digest> before =
                     contents(Datasets.opened(spark, task, model, required, readable, log.progressOnly()));
-            List<Warning> found = contents(Datasets.opened(spark, task, model, required, fresh.folder(), log.progressOnly()))
+            List<Warning> found = contents(
+                            Datasets.opened(spark, task, model, required, fresh.folder(), log.progressOnly()))
                     .entrySet()
                     .stream()
                     .filter(now -> !now.getValue().equals(before.get(now.getKey())))

@@ -61,7 +61,8 @@ record KeptValues(BegunRun run, Optional<YamlNode> stored, Optional<YamlNode> gi
             return own;
         }
         // A map that was empty, as the rewards may be, has no key by which to keep today's defaults out.
-        boolean wasEmpty = stored.get() instanceof YamlNode.Mapping then && then.values().isEmpty();
+        boolean wasEmpty =
+                stored.get() instanceof YamlNode.Mapping then && then.values().isEmpty();
         boolean isWhole = !isStated(own) && (wasEmpty || OF_NAMES.matcher(path).matches());
         if (own instanceof YamlNode.Mapping keys && !isWhole && type(own).equals(type(stored.get()))) {
             keys.values().replaceAll((key, value) -> below(key).in(value, RecordReader.below(path, key)));

@@ -64,10 +64,14 @@ record RunLineage(Storage storage) {
                 .toList();
     }
 
-    /** Returns a saved model's {@link ModelOrigin}. Anyone may have written it, so it cannot name another file system. */
+    /**
+     * Returns a saved model's {@link ModelOrigin}. Anyone may have written it, so it cannot name another file system.
+     */
     private List<String> savedFrom(String source) {
         Path named = storage.qualified(source);
-        String own = named.toString().substring(0, named.toString().length() - named.toUri().getPath().length());
+        String own = named.toString()
+                .substring(
+                        0, named.toString().length() - named.toUri().getPath().length());
         return Stream.of(named, new Path(named, RunFolders.OF_STAGE))
                 .map(folder -> new ModelOrigin(storage, folder).read())
                 .filter(earlier -> earlier.matches("(?s)(%s|file:(//)?)?/[^/].*".formatted(Pattern.quote(own))))

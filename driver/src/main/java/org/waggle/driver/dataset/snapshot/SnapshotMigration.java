@@ -15,11 +15,12 @@ public final class SnapshotMigration {
     }
 
     /**
-     * Returns whether the data must have changed if a fresh snapshot has other problems than a stored one. Earlier rules
-     * dropped and rewrote other rows, so then only the number of rows in the same files or tables tells.
+     * Returns whether the data must have changed if a fresh snapshot has other problems than a stored one. Earlier
+     * rules dropped and rewrote other rows, so then only the number of rows in the same files or tables tells.
      */
     public static boolean showChange(SnapshotManifest stored, SnapshotManifest fresh) {
-        return stored.version() == fresh.version() || (files(stored).equals(files(fresh)) && rows(stored) != rows(fresh));
+        return stored.version() == fresh.version()
+                || (files(stored).equals(files(fresh)) && rows(stored) != rows(fresh));
     }
 
     private static List<String> files(SnapshotManifest manifest) {

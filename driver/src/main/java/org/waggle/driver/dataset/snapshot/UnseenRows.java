@@ -126,8 +126,8 @@ public record UnseenRows(List<String> models) {
     }
 
     /**
-     * Writes a snapshot to evaluate on the split that a recipe takes from its task. If the models have learned
-     * one of those rows, about as many are held out of the others.
+     * Writes a snapshot to evaluate on the split that a recipe takes from its task. If the models have learned one of
+     * those rows, about as many are held out of the others.
      */
     public SnapshotManifest writeAsRecipe(Snapshot snapshot, Path folder) {
         SnapshotManifest usual =

@@ -165,7 +165,8 @@ public record InferenceModel(
 
     /** Overrides the prompt format. */
     public InferenceModel with(PromptRecipe prompts) {
-        return new InferenceModel(model.with(prompts), precision, columns, extract, labelType, limits, isCheckpoint, origin);
+        return new InferenceModel(
+                model.with(prompts), precision, columns, extract, labelType, limits, isCheckpoint, origin);
     }
 
     /**

@@ -70,7 +70,7 @@ public record ModelLoader(Storage storage) {
                 trained.labelType(),
                 trained.limits().orElse(null),
                 found.run().isPresent(),
- new ModelOrigin(storage, folder).read());
+                new ModelOrigin(storage, folder).read());
     }
 
     /**

@@ -110,7 +110,9 @@ record RunCalls(Caller caller) {
     void recordIn(String run, String model) {
         Path saved = caller.path(model);
         new ModelWarnings(caller.storage(), run).copyTo(saved);
-        ModelOrigin.files(caller.path(run).toString()).forEach((name, text) -> caller.storage().replace(new Path(saved, name), text.getBytes(StandardCharsets.UTF_8)));
+        ModelOrigin.files(caller.path(run).toString())
+                .forEach((name, text) ->
+                        caller.storage().replace(new Path(saved, name), text.getBytes(StandardCharsets.UTF_8)));
     }
 
     /** Returns the values of a run's recipe by dotted key, without secrets. */
