@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.spark.sql.Row;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import org.waggle.executor.score.reward.judge.ChatServer;
 
 /** An instruction reaches every prompt, and every model that judges the completions. */
 @ExtendWith(SharedSpark.class)
+@Tag("slow")
 class InstructionIT {
     private static final Path MODELS = Path.of("../driver/src/test/resources/reward-models")
             .toAbsolutePath()
@@ -64,6 +66,26 @@ class InstructionIT {
             assertThat(judge.texts()).isNotEmpty().allMatch(text -> text.contains("System: In French.\n\nUser: "));
             assertThat(rollouts("column", "\"system\": \"In French.\", ", judge, "--instruction=In French."))
                     .containsExactlyInAnyOrderElementsOf(instructed);
+        }
+    }
+
+    @Test
+    void aJudgeOfAnEvaluationReadsTheInstruction() throws IOException {
+        Path rows = Files.writeString(folder.resolve("rows.jsonl"), "{\"prompt\": \"Two cats\"}");
+        try (ChatServer judge = ChatServer.saying(asked -> "yes")) {
+            Waggle.Outcome outcome = Waggle.run(
+                    "evaluate",
+                    MODELS.resolve("base").toString(),
+                    "--data=" + rows,
+                    "--reward=" + judge.judge(""),
+                    "--system=In French.",
+                    "--max-tokens=2");
+
+            assertThat(judge.texts())
+                    .as(outcome.err())
+                    .singleElement()
+                    .asString()
+                    .contains("System: In French.\n\nUser: Two cats");
         }
     }
 

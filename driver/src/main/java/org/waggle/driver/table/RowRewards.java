@@ -42,6 +42,7 @@ import org.waggle.driver.dataset.validation.RequiredColumnsCheck;
 import org.waggle.driver.dataset.validation.ReservedValues;
 import org.waggle.driver.run.evaluation.TextScorer;
 import org.waggle.driver.spark.Transfers;
+import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.prompt.task.RowTask;
 import org.waggle.executor.score.ScoreWorker;
@@ -105,10 +106,16 @@ record RowRewards(
     /**
      * Sends the executors a scorer for a table without the models' columns.
      *
+     * @param asked the model whose system message states the task for judges; none if the rows do
      * @throws RunException if a reward needs a ground truth, and no column has that role
      */
     static Sent of(
-            Dataset<Row> table, RowReading reading, TextRewards rewards, Composer composer, @Nullable LabelType label) {
+            Dataset<Row> table,
+            RowReading reading,
+            TextRewards rewards,
+            Composer composer,
+            @Nullable LabelType label,
+            List<ModelSpec> asked) {
         TableColumns columns = TableColumns.of(table);
         RequiredColumns required = RequiredColumns.NONE.with(rewards.declared());
         Map<String, String> roles = reading.roles();
@@ -117,12 +124,13 @@ record RowRewards(
                 columns.encoded(roles.values().stream(), required.consumers().selection());
         Column values = struct(source.columns().toArray(Column[]::new));
         RowDecoder decoder = NamedClasses.of(source.decoder(), roles, required, ClassLabels.of(table.schema()));
+        ScoreWorker worker = ScoreWorker.of(
+                new RewardRecipe(rewards.bound(), composer), REWARD_SECONDS, FailedReward.STOP, new Seed(0));
         RowRewards scorer = new RowRewards(
                 reading.withImages(decoder, table),
                 prompts(reading, table.select(values), decoder),
                 required,
-                ScoreWorker.of(
-                        new RewardRecipe(rewards.bound(), composer), REWARD_SECONDS, FailedReward.STOP, new Seed(0)),
+                new ScoreWorker(worker.channels().forPolicies(asked), worker.composer()),
                 label);
         return new Sent(
                 Transfers.broadcast(

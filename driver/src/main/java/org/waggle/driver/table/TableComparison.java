@@ -20,12 +20,14 @@ import org.apache.spark.sql.types.StructType;
 import org.apache.spark.storage.StorageLevel;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.spi.Composer;
 import org.waggle.driver.spark.Actions;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.table.TableScorecard.Slicing;
 import org.waggle.driver.table.scorecard.Scorecard;
+import org.waggle.executor.model.policy.ModelSpec;
 
 /**
  * Evaluates models on the rows of a table, and compares the later ones with the first. Each model appends its columns
@@ -64,7 +66,8 @@ public record TableComparison(String reward, String label, String input, List<St
                 by.stream().map(name -> Slicing.of(columns, name)).distinct().toList();
         Judging judging = Judging.of(this, models, table);
         Composer sum = TextRewards.sum(judging.rewards().declared());
-        RowRewards.Sent scorer = RowRewards.of(table, judging.reading(), judging.rewards(), sum, judging.label());
+        RowRewards.Sent scorer = RowRewards.of(
+                table, judging.reading(), judging.rewards(), sum, judging.label(), asked(models, judging, columns));
         // Planning checks a model's columns and settings, so no model fails after another has generated.
         InferenceHints.sentTo(
                 repeated -> {},
@@ -134,10 +137,24 @@ public record TableComparison(String reward, String label, String input, List<St
 
     private Dataset<Row> generated(List<Contender> models, int index, Judging judging, Dataset<Row> rows) {
         Contender contender = models.get(index);
-        boolean isInstructed = !contender.isTrained() || models.stream().allMatch(Contender::isTrained);
-        TableModel model = judging.predicting(contender, models, TableColumns.of(rows))
-                .instructed(isInstructed ? instruction : "");
+        TableModel model = instructed(contender, models, judging, TableColumns.of(rows));
         return contender.generation().of(model, rows, prompts(models, index, judging, rows), output(index));
+    }
+
+    private TableModel instructed(Contender contender, List<Contender> models, Judging judging, TableColumns columns) {
+        boolean isInstructed = !contender.isTrained() || models.stream().allMatch(Contender::isTrained);
+        return judging.predicting(contender, models, columns).instructed(isInstructed ? instruction : "");
+    }
+
+    /** All models are judged on one task, which the first that has a system message states. */
+    private List<ModelSpec> asked(List<Contender> models, Judging judging, TableColumns columns) {
+        return models.stream()
+                .map(contender ->
+                        instructed(contender, models, judging, columns).model().spec())
+                .filter(spec -> spec.prompts() instanceof PromptRecipe.Chat chat
+                        && !chat.system().isEmpty())
+                .limit(1)
+                .toList();
     }
 
     /** Returns a model's prompt column; empty if it is to infer it. */

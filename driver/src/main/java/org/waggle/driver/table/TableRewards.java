@@ -67,7 +67,8 @@ public record TableRewards(String reward, String prediction, String input, Strin
                 RowReading.of(texts).ofRewards(given, input, named).orElseThrow(new TableRoles(columns)::noPrompt),
                 rewards,
                 composer,
-                isTyped ? LabelType.of(output.dataType(), "predictionCol") : declared(columns));
+                isTyped ? LabelType.of(output.dataType(), "predictionCol") : declared(columns),
+                List.of());
         RowRewards.Writer writer = new RowRewards.Writer(tokenizerFiles(table), Ending.opened(texts));
         Dataset<Row> rows = table.select(
                 sent.values(),
