@@ -25,11 +25,12 @@ public record CodeReaders(Consumers consumers) implements Predicate<String> {
                 .toList();
         return consumers.environment().takesSourceColumns()
                 || readers.isEmpty()
-                || readers.stream().anyMatch(reward -> reads(reward, column));
+                || readers.stream().anyMatch(reward -> reads(reward, part -> part.mayRead(column)));
     }
 
-    private static boolean reads(Reward reward, String column) {
+    /** Returns whether a reward that takes source columns may read one, given whether each of its parts may. */
+    public static boolean reads(Reward reward, Predicate<ColumnReader> mayRead) {
         List<ColumnReader> parts = Components.find(OwnRowsOnly.unwrapped(reward), ColumnReader.class);
-        return parts.isEmpty() || parts.stream().anyMatch(part -> part.mayRead(column));
+        return parts.isEmpty() || parts.stream().anyMatch(mayRead);
     }
 }

@@ -10,6 +10,7 @@ import org.apache.spark.broadcast.Broadcast;
 import org.waggle.common.recipe.Components;
 import org.waggle.common.recipe.NodeRecipe;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.common.spi.ColumnReader;
 import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Reward;
 import org.waggle.driver.train.plan.Schedule;
@@ -80,6 +81,17 @@ public final class RunCode implements AutoCloseable {
     public Environment environment(Recipe recipe) {
         return (Environment) Components.replace(
                 recipe.environment(), PythonEnvironment.class, python -> python.bind(program(python)));
+    }
+
+    /** As {@link ColumnReader#mayRead}, but searches a function's stored code, since its file may be gone. */
+    public boolean mayRead(ColumnReader reader, String column) {
+        if (reader instanceof FunctionReward function) {
+            Broadcast<byte[]> archive = archives.get(function.file());
+            if (archive != null) {
+                return new PythonCode(archive.value()).mayRead(function.function(), column);
+            }
+        }
+        return reader.mayRead(column);
     }
 
     private SortedMap<String, Reward> bind(Map<String, Reward> rewards, Supplier<TrainerState> state) {

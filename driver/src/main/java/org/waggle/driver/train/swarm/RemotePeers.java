@@ -36,12 +36,14 @@ final class RemotePeers implements Peers {
     private final Meet meet;
     private final OfferStage stage;
     private final List<PeerFolder> folders;
+    private final PublishedColumns columns;
     private final Consumer<String> log;
     private List<DrawResult> round = List.of();
 
-    private RemotePeers(Meet meet, OfferStage stage, List<PeerFolder> folders, Consumer<String> log) {
+    private RemotePeers(Meet meet, RunContext context, List<PeerFolder> folders, Consumer<String> log) {
         this.meet = meet;
-        this.stage = stage;
+        this.stage = new OfferStage(context);
+        this.columns = PublishedColumns.of(context);
         this.folders = folders;
         this.log = log;
     }
@@ -65,7 +67,7 @@ final class RemotePeers implements Peers {
         run.log()
                 .accept("Joined the swarm in %s with the key %s"
                         .formatted(meet.path(), identity.key().fingerprint()));
-        return new RemotePeers(meet, new OfferStage(context), folders, run.log());
+        return new RemotePeers(meet, context, folders, run.log());
     }
 
     private static Member member(RunContext context, RunFolder folder, Identity identity, int node) {
@@ -104,7 +106,7 @@ final class RemotePeers implements Peers {
         List<List<SharedGroup>> own = stage.shared(sharing.publishLogp(), drawn.batches());
         List<DrawResult> found = new ArrayList<>();
         for (int node = 0; node < folders.size(); node++) {
-            folders.get(node).publish(step, own.get(node)).forEach(log);
+            folders.get(node).publish(step, columns.only(own.get(node))).forEach(log);
         }
         for (int node = 0; node < folders.size(); node++) {
             found.add(
