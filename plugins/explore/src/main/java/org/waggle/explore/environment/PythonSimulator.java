@@ -28,7 +28,9 @@ public record PythonSimulator(
         @Default("make_env") @Doc("Name of a class or function that creates an instance without arguments.")
         String function,
 
-        @Default("1000") @Doc("Number of steps after which an episode is truncated.")
+        @Default("0")
+        @Doc(
+                "Number of steps after which an episode is truncated; 0 for the environment's TimeLimit or spec.max_episode_steps, else 1000.")
         int maxSteps,
 
         @Default("false")
@@ -46,7 +48,7 @@ public record PythonSimulator(
     /** Validates the settings without reading the file. */
     public PythonSimulator {
         Check.that(file.endsWith(".py"), "file", file, "must be a .py file");
-        Check.that(maxSteps >= 1, "max-steps", maxSteps, "must be >= 1");
+        Check.that(maxSteps >= 0, "max-steps", maxSteps, "must be >= 0");
         Check.that(timeoutSeconds >= 1, "timeout-seconds", timeoutSeconds, "must be >= 1");
     }
 
@@ -95,13 +97,15 @@ public record PythonSimulator(
             List<Long> seeds = actors.stream()
                     .map(actor -> actor.seed().below(Integer.MAX_VALUE))
                     .toList();
-            JsonNode first =
-                    python.call(Map.of("call", "reset", "seeds", seeds)).path("observations");
+            JsonNode reset = python.call(Map.of("call", "reset", "seeds", seeds));
+            JsonNode first = reset.path("observations");
+            int limit =
+                    spec.maxSteps() > 0 ? spec.maxSteps() : reset.path("limit").asInt();
             List<Recorder> recorders = IntStream.range(0, actors.size())
                     .mapToObj(i -> new Recorder(actors.get(i), spaces, numbers(first.path(i))))
                     .toList();
             List<Integer> running = IntStream.range(0, actors.size()).boxed().toList();
-            for (int time = 0; time < spec.maxSteps() && !running.isEmpty(); time++) {
+            for (int time = 0; time < limit && !running.isEmpty(); time++) {
                 running = step(python, recorders, running);
             }
             JsonNode ends = python.call(Map.of("call", "finish", "count", actors.size(), "render", spec.render()))

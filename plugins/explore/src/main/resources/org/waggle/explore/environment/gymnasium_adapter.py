@@ -11,6 +11,8 @@ from waggle_worker.errors import UsageError
 from waggle_worker.randomness import seeded
 
 IMAGE_SIDE = 32
+# An environment that declares no limit may never end an episode.
+UNDECLARED_LIMIT = 1000
 
 
 def flat(value: Any) -> list[float]:
@@ -26,6 +28,15 @@ def flat(value: Any) -> list[float]:
 
 def is_discrete(space: Any) -> bool:
     return hasattr(space, "n") and not getattr(space, "shape", ())
+
+
+def step_limit(env: Any) -> int:
+    """Returns the limit of the outermost wrapper that has one. A TimeLimit around an unregistered environment has no spec."""
+    if env is None:
+        return UNDECLARED_LIMIT
+    own = getattr(env, "__dict__", {})
+    limit = own.get("_max_episode_steps") or getattr(getattr(env, "spec", None), "max_episode_steps", None)
+    return int(limit) if limit else step_limit(own.get("env"))
 
 
 def small_gray(frame: Any) -> list[float]:
@@ -117,7 +128,8 @@ def call(factory: Callable[[], Any], request: dict[str, Any]) -> dict[str, Any]:
         return {"observations": len(first.reset(0)), "actions": actions, "discrete": not first.bounds}
     if request["call"] == "reset":
         instances.extend(Instance(factory) for _ in range(len(request["seeds"]) - len(instances)))
-        return {"observations": [instances[i].reset(seed) for i, seed in enumerate(request["seeds"])]}
+        observations = [instances[i].reset(seed) for i, seed in enumerate(request["seeds"])]
+        return {"observations": observations, "limit": step_limit(instances[0].env)}
     if request["call"] == "step":
         return {"steps": [instances[i].step(request["actions"][place]) for place, i in enumerate(request["instances"])]}
     return {"ends": [instance.finish(request["render"]) for instance in instances[: request["count"]]]}

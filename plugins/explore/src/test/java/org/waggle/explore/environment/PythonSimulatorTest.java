@@ -43,6 +43,13 @@ class PythonSimulatorTest {
         class Raises(Line):
             def reset(self, seed):
                 raise ValueError("no license")
+
+        class Long(Line):
+            spec = SimpleNamespace(max_episode_steps=1600)
+
+        class Wrapped(Line):
+            def __init__(self):
+                self.env = SimpleNamespace(spec=None, _max_episode_steps=7)
         """;
 
     @TempDir
@@ -83,5 +90,17 @@ class PythonSimulatorTest {
         """)
     void aMistakeInTheEnvironmentIsNamed(String function, String message) {
         assertThatThrownBy(() -> run(function, new Constant(0, new Seed(1)))).hasMessageContaining(message);
+    }
+
+    @ParameterizedTest
+    @Tag("slow")
+    @CsvSource({"Long, 0, 1600", "Long, 4, 4", "Wrapped, 0, 7", "Line, 0, 1000"})
+    void anEpisodeHasTheStatedLimitElseTheEnvironmentsOwn(String function, int stated, int steps) throws IOException {
+        String file = Files.writeString(folder.resolve("line.py"), SOURCE).toString();
+
+        List<Playout> playouts =
+                new PythonSimulator(file, function, stated, false, "", 60).run(List.of(new Constant(0, new Seed(1))));
+
+        assertThat(playouts.get(0).behavior()).containsExactly(steps);
     }
 }
