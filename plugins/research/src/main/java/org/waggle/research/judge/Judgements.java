@@ -26,8 +26,9 @@ import org.waggle.executor.score.reward.judge.JudgeReward;
  * Turns labelled completions into training problems for an LLM judge, or for a policy that also judges. The prompt is
  * that of the reward {@code judge}, and the ground truth is just the verdict.
  *
- * <p>Some examples are truncated to their opening and labelled incorrect, because judges otherwise accept completions
- * without content. Paper: One Token to Fool LLM-as-a-Judge (arXiv:2507.08794), whose Master-RM trains on 20,000 such
+ * <p>With {@code beginnings}, some examples are truncated to their opening and labelled incorrect, because judges
+ * otherwise accept completions without content. That mislabels a completion that opens with its answer, so it is not
+ * the default. Paper: One Token to Fool LLM-as-a-Judge (arXiv:2507.08794), whose Master-RM trains on 20,000 such
  * openings and 160,000 full completions.
  *
  * <p>If the judge writes rubrics, half of the problems request the rubric in the column {@code criteria}, and the rest
@@ -42,7 +43,7 @@ public record Judgements(
         @Doc("Source task with labelled completions, or with preference pairs if the judge sets compares.")
         Task task,
 
-        @Default("0.1")
+        @Default("0")
         @Doc("Fraction of examples cut after the first sentence and labelled incorrect, in [0, 1]. Not applied to"
                 + " step-level judges.")
         double beginnings)

@@ -6,6 +6,6 @@ status: experimental
 keys:
   type: rl
   allocator: 4
-  task: {type: judgements, beginnings: 0}
+  task: {type: judgements}
   rewards: {right: {type: verdict, form: auto grade}}
   objective: {kl-coefficient: 0.08}

@@ -203,4 +203,13 @@ class JudgementsTest {
         assertThat(recipe.task()).isInstanceOf(Judgements.class);
         assertThat(recipe.rewards()).containsOnlyKeys("verdict");
     }
+
+    @Test
+    void byDefaultNoCompletionIsCutAndRelabelled() {
+        TaskRecipe recipe = Specs.READER.task(
+                "--task",
+                "{type: judgements, task: addition, judge: {type: judge, model: small, question: 'Right?'}}",
+                Specs.READER.rewards("--reward", "verdict").channels());
+        assertThat(((Judgements) recipe.task()).beginnings()).isZero();
+    }
 }
