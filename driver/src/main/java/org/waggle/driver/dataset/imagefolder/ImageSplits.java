@@ -18,7 +18,8 @@ import org.waggle.driver.dataset.layout.SplitName.Kind;
 /**
  * Infers splits and class labels from the paths in an image folder. Words such as "train" may also name an image or a
  * class, so the outermost folder decides the split: {@code test/train/} is the class "train" in the test split. File
- * names decide only if every file name contains a split, so a lone {@code train_station.jpg} does not.
+ * names decide only if most of them contain a split, or several are a split and a number, so a lone
+ * {@code train_station.jpg} does not.
  */
 final class ImageSplits {
     private static final Pattern SEVERAL_WORDS = Pattern.compile("(?s)\\P{L}*+\\p{L}++\\P{L}++\\p{L}.*");
@@ -35,13 +36,32 @@ final class ImageSplits {
     /** Infers the splits from the paths of all images, relative to the dataset's folder. */
     ImageSplits(List<String> images) {
         parentsOfClasses = parentsOfClasses(images);
-        usesFileNames = images.stream()
-                        .allMatch(name ->
-                                splitFolder(name) < 0 && ofFileName(name).isPresent())
-                && images.stream().map(ImageSplits::ofFileName).distinct().count() > 1;
+        usesFileNames = areSplitByName(images);
         hasClassesAboveSplits = images.stream().map(this::aboveSplit).distinct().count() > 1;
         hasClasses = !images.stream().map(this::subfolder).allMatch(CONTAINER.asMatchPredicate());
         uses = FolderLayout.uses(images.stream().map(this::of).collect(Collectors.toSet()));
+    }
+
+    /** A stray image, such as a preview, must not turn the test images into training images. */
+    private boolean areSplitByName(List<String> images) {
+        List<SplitName> named = images.stream()
+                .filter(name -> splitFolder(name) < 0 && ofFileName(name).isPresent())
+                .map(name -> new SplitName(ImageNames.fileName(name).replaceFirst("\\.[^.]*$", "")))
+                .toList();
+        List<SplitName> numbered = named.stream()
+                .filter(name ->
+                        name.otherWords().isEmpty() && name.name().chars().anyMatch(Character::isDigit))
+                .toList();
+        boolean areMostNamed = 4L * named.size() >= 3L * images.size()
+                && named.stream().map(SplitName::kind).distinct().count() > 1;
+        return areMostNamed
+                || (numbered.size() > 1
+                        && numbered.stream().anyMatch(SplitName::isHeldOut)
+                        && images.stream()
+                                        .map(ImageSplits::ofFileName)
+                                        .distinct()
+                                        .count()
+                                > 1);
     }
 
     /** Returns the split of a file. */

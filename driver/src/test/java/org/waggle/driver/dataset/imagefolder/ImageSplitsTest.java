@@ -18,6 +18,11 @@ class ImageSplitsTest {
         cat/a.png, dog/b.png, test tube/c.png          | TRAIN:cat, TRAIN:dog, TRAIN:test tube
         train_images/a.png, test_images/b.png, c.png   | TRAIN:, HELD_OUT:, OTHER_SPLIT:
         train_1.png, test_1.png                        | TRAIN:, HELD_OUT:
+        train_1.png, test_1.png, preview.png           | TRAIN:, HELD_OUT:, OTHER_SPLIT:
+        a_train.png, b_train.png, c_test.png, logo.png | TRAIN:, TRAIN:, HELD_OUT:, OTHER_SPLIT:
+        img_1.png, test_1.png, test_2.png              | TRAIN:, HELD_OUT:, HELD_OUT:
+        car_1.png, train_1.png, train_2.png            | TRAIN:, TRAIN:, TRAIN:
+        test_1.png, test_2.png                         | TRAIN:, TRAIN:
         train_station.png, test.png, a.png             | TRAIN:, TRAIN:, TRAIN:
         images/a.png, 00000/b.png                      | TRAIN:, TRAIN:
         photos/a.png, paintings/b.png                  | TRAIN:photos, TRAIN:paintings
