@@ -1,6 +1,7 @@
 package org.waggle.driver.table;
 
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -134,13 +135,21 @@ public final class FileRows {
         return withImageFolder(spark.read().schema(new StructType(fields)).json(lines));
     }
 
-    /** Lets the column of images in these files' rows have paths relative to their folder, as in training. */
+    /**
+     * Lets the images in these files' rows have paths relative to their folder, as in training. Any column can carry
+     * that folder, and types do not show which holds conversations with images.
+     */
     public Dataset<Row> withImageFolder(Dataset<Row> rows) {
+        List<String> names = List.of(rows.columns());
         return TableSchemaInference.promptImageColumn(rows.schema())
+                .or(() -> names.stream()
+                        .filter(name -> name.matches("[^.`*]+")
+                                && names.stream().filter(name::equalsIgnoreCase).count() == 1)
+                        .findFirst())
                 .map(column -> rows.withMetadata(
                         column,
                         new MediaReferences(HadoopSettings.storage(spark), path)
-                                .notedIn(rows.schema().apply(column).metadata())))
+                                .notedIn(rows.schema().apply(column).metadata(), files.files())))
                 .orElse(rows);
     }
 

@@ -38,6 +38,7 @@ import org.waggle.executor.prompt.task.RowTask;
 public final class MediaReferences implements Serializable {
     private static final long serialVersionUID = 1;
     private static final String FOLDER = "waggle.folder";
+    private static final String FILE = "waggle.file";
     private static final int MAX_PATH = 4096;
     private static final Pattern ABSOLUTE = Pattern.compile("(?s)([A-Za-z][A-Za-z0-9+.-]*:)?/.*");
     private static final Pattern ESCAPED = Pattern.compile("[^%]*+(%\\p{XDigit}{2}[^%]*+)++");
@@ -45,6 +46,10 @@ public final class MediaReferences implements Serializable {
     private static final Pattern WEB_ADDRESS = Pattern.compile("(?is)\\s*https?:.*");
 
     private final String root;
+
+    /** A data file that stands for all rows of a table, whose files share its folder; empty if there is none. */
+    private final String tableFile;
+
     private final String workingFolder;
     private transient @Nullable Storage storage;
 
@@ -58,31 +63,37 @@ public final class MediaReferences implements Serializable {
 
     /** Creates a converter for the dataset at {@code path}, which is empty for a table. */
     public MediaReferences(Storage storage, String path) {
-        this(path.isEmpty() ? "" : new DataFiles(storage, DataFormat.IMAGES).root(path) + "/", storage);
+        this(path.isEmpty() ? "" : new DataFiles(storage, DataFormat.IMAGES).root(path) + "/", "", storage);
     }
 
-    private MediaReferences(String root, Storage storage) {
+    private MediaReferences(String root, String tableFile, Storage storage) {
         this.storage = storage;
         this.root = root;
+        this.tableFile = tableFile;
         workingFolder = storage.qualified(".").toString();
     }
 
     /** Creates a converter for a table, with the folder that {@link #notedIn} has recorded, if any. */
     public static MediaReferences ofTable(Storage storage, StructType columns) {
-        return new MediaReferences(
-                Stream.of(columns.fields())
-                        .filter(field -> field.metadata().contains(FOLDER))
-                        .map(field -> field.metadata().getString(FOLDER))
-                        .findFirst()
-                        .orElse(""),
-                storage);
+        return new MediaReferences(noted(columns, FOLDER), noted(columns, FILE), storage);
     }
 
-    /** Returns a column's metadata with the dataset's folder. */
-    public Metadata notedIn(Metadata column) {
+    private static String noted(StructType columns, String key) {
+        return Stream.of(columns.fields())
+                .filter(field -> field.metadata().contains(key))
+                .map(field -> field.metadata().getString(key))
+                .findFirst()
+                .orElse("");
+    }
+
+    /** Returns a column's metadata with the dataset's folder, and that of its data files if they share one. */
+    public Metadata notedIn(Metadata column, List<SourceFile> files) {
+        List<Path> paths = files.stream().map(file -> new Path(file.path())).toList();
+        boolean areTogether = paths.stream().map(Path::getParent).distinct().count() == 1;
         return new MetadataBuilder()
                 .withMetadata(column)
                 .putString(FOLDER, root)
+                .putString(FILE, areTogether ? paths.get(0).toUri().toString() : "")
                 .build();
     }
 
@@ -230,9 +241,10 @@ public final class MediaReferences implements Serializable {
             return here.toString();
         }
         Path inRoot = new Path(root, relative);
-        Path beside = file.isEmpty()
+        String own = file.isEmpty() ? tableFile : file;
+        Path beside = own.isEmpty()
                 ? inRoot
-                : new Path(DriverFiles.original(new Path(URI.create(file))).getParent(), relative);
+                : new Path(DriverFiles.original(new Path(URI.create(own))).getParent(), relative);
         return Stream.of(beside, inRoot, here)
                 .filter(storage()::exists)
                 .findFirst()
