@@ -256,4 +256,36 @@ class ImageDataIT {
         assertThat(run.denoiser(2)).isEqualTo(expected);
         assertThat(run.root().resolve("data/manifest.json")).doesNotExist();
     }
+
+    @Test
+    void aColumnThatSeemsToMarkTestImagesStopsTheRun() throws IOException {
+        images("a.png", "b.png", "c.png");
+        write("metadata.csv", "file_name,text,stage\na.png,one,train\nb.png,two,train\nc.png,three,test\n");
+
+        assertThat(refused()).contains("column stage seems to mark splits");
+
+        write("metadata.csv", "file_name,text,split\na.png,one,train\nb.png,two,train\nc.png,three,test\n");
+        assertThat(checked("")).contains("3 rows: 2 to train on, 1 held out");
+    }
+
+    @Test
+    void unreadConfigurationsAndShardsOfImagesStopTheRun() throws IOException {
+        String row = "{\"prompt\": \"cat\", \"completion\": \"%s\"}\n";
+        write("cats/train.jsonl", row.formatted(Base64.getEncoder().encodeToString(png(1))));
+        write("dogs/train.jsonl", row.formatted(Base64.getEncoder().encodeToString(png(2))));
+        write(
+                "README.md",
+                "---\nconfigs: [{config_name: cats, data_dir: cats}, {config_name: dogs, data_dir: dogs}]\n---\n");
+        assertThat(refused()).contains("configurations that are not read: dogs");
+
+        Files.delete(folder.resolve("data/README.md"));
+        Files.move(folder.resolve("data/dogs/train.jsonl"), folder.resolve("data/cats/more.jsonl"));
+        assertThat(refused()).contains("are not read: cats/more.jsonl");
+    }
+
+    private String refused() throws IOException {
+        Waggle.Outcome outcome = check("");
+        assertThat(outcome.code()).as(outcome.out() + outcome.err()).isNotZero();
+        return outcome.out() + outcome.err();
+    }
 }

@@ -23,6 +23,7 @@ import org.waggle.driver.dataset.reader.DataRecord;
 import org.waggle.driver.dataset.reader.LineDecoder;
 import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.executor.prompt.task.DataFormat;
+import org.waggle.executor.prompt.task.HeldOut;
 
 /**
  * The rows of an image folder, and what each of its files is for. Metadata lists the images of its folder and
@@ -91,6 +92,18 @@ public final class ImageLayout {
                 .map(ImageRow.Prompt::label)
                 .distinct()
                 .toList();
+    }
+
+    /** Returns whether a column of the metadata may say which images are held out, by its name or a value. */
+    public boolean mayMarkSplits() {
+        return metadataByFolder.values().stream()
+                .flatMap(metadata -> metadata.records().stream())
+                .flatMap(record -> LineDecoder.parsedOrMissing(record.text()).properties().stream())
+                .anyMatch(cell -> {
+                    SplitName value = new SplitName(cell.getValue().asText());
+                    return new HeldOut.Marked().readsColumn(cell.getKey())
+                            || (value.isHeldOut() && value.otherWords().isEmpty());
+                });
     }
 
     /** Returns the column of each role. */

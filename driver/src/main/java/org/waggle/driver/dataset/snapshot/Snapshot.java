@@ -361,11 +361,7 @@ public record Snapshot(
                                 .distinct()
                                 .toList(),
                         new EvaluationQuestions(this).warnings(benchmarks),
-                        observed.warnings(
-                                settings,
-                                required,
-                                content() == RowContent.TEXT_WITH_IMAGES,
-                                RowLocation.resolver(spark)),
+                        observed.warnings(settings, required, rules(), RowLocation.resolver(spark)),
                         rules().map(rules -> rules.columnHints(observed.merged()))
                                 .orElse(List.of()),
                         rules().map(rules -> rules.fileHints(storage(), sources))

@@ -56,9 +56,13 @@ public record FileSchemaInference(
         return new DataFiles(storage, format).tables(path).hasConnector();
     }
 
-    /** Returns the number of training rows, if the format provides it without reading them. */
+    /**
+     * Returns the number of training rows, if the format provides it without reading them, and no column may hold some
+     * out.
+     */
     public OptionalLong rows(DataFormat format) {
         return format == DataFormat.IMAGES
+                        && !new DataFiles(storage, format).images(path).mayMarkSplits()
                 ? OptionalLong.of(new DataFiles(storage, format)
                         .of(path).stream()
                                 .filter(file -> format.fits(file.getPath().getName()))

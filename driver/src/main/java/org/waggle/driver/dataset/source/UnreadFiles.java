@@ -23,7 +23,7 @@ import org.waggle.driver.dataset.schema.Quote;
 import org.waggle.executor.prompt.task.DataFormat;
 import org.waggle.executor.prompt.task.Dataset;
 
-/** Reports the files of a text dataset that are not read although they may hold rows, which stops a new run. */
+/** Reports the files of a dataset that are not read although they may hold rows, which stops a new run. */
 public record UnreadFiles(Storage storage, Dataset settings) {
     /** Keywords of held-out splits that also end the names of topics, as in web-dev and bloodTest. */
     private static final Pattern TOPIC = Pattern.compile(

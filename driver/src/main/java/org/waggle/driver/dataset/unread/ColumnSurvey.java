@@ -129,7 +129,8 @@ public final class ColumnSurvey implements Serializable {
                 && (column.isUsual(Trait.PASSAGE) || !sample.recurs(column.path()));
     }
 
-    long rows() {
+    /** Returns the number of surveyed rows. */
+    public long rows() {
         return rows;
     }
 

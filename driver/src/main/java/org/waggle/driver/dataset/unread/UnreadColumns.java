@@ -45,8 +45,7 @@ public record UnreadColumns(
     public List<Warning> of(ColumnSurvey survey, Findings findings, boolean sharePrompts) {
         List<ColumnContent> unread =
                 survey.contents().stream().filter(this::isUnread).toList();
-        Optional<Warning> splits = new SplitMarks(settings.heldOut())
-                .stop(survey.contents().stream().filter(this::hasNoUse).toList());
+        Optional<Warning> splits = splits(survey);
         if (settings.hasConfirmedColumns()) {
             return splits.stream().toList();
         }
@@ -68,6 +67,12 @@ public record UnreadColumns(
         return Stream.of(refusal, media(unread), notable.warning(missed))
                 .flatMap(Optional::stream)
                 .toList();
+    }
+
+    /** Returns a refusal if a column seems to mark rows as tests that would be trained on. */
+    public Optional<Warning> splits(ColumnSurvey survey) {
+        return new SplitMarks(settings.heldOut())
+                .stop(survey.contents().stream().filter(this::hasNoUse).toList());
     }
 
     /** Only the rows show whether a column of media is empty, as it is in many datasets of text. */

@@ -55,8 +55,11 @@ public sealed interface DataRules permits TextDataRules, MediaDataRules {
     /** Returns lines for the summary on how the rows are read. */
     List<String> notes(Schema schema);
 
-    /** Returns whether the rows are searched for content that is not read. */
+    /** Returns whether the rows' columns are searched for marks of splits. */
     boolean surveysRows();
+
+    /** Returns whether that survey also looks for content that is not read. */
+    boolean surveysTexts();
 
     /** Describes the limits above which a row is too long. */
     String lengthLimits();

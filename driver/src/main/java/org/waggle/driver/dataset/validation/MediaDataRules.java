@@ -15,6 +15,7 @@ import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.driver.dataset.source.DataOrigin;
 import org.waggle.driver.dataset.source.FileSchemaInference;
 import org.waggle.driver.dataset.source.ImageHints;
+import org.waggle.driver.dataset.source.UnreadFiles;
 import org.waggle.executor.model.policy.MediaShape;
 import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.policy.TokenizerCache;
@@ -62,12 +63,22 @@ record MediaDataRules(RowTask settings, RequiredColumns required, ModelSpec mode
 
     @Override
     public boolean surveysRows() {
+        return !required.consumers().phases().isEmpty();
+    }
+
+    @Override
+    public boolean surveysTexts() {
         return false;
     }
 
     @Override
     public List<Warning> fileHints(Storage storage, List<DataOrigin> origins) {
-        return settings instanceof Dataset files ? ImageHints.warnings(storage, files, needsPrompts()) : List.of();
+        if (!(settings instanceof Dataset files)) {
+            return List.of();
+        }
+        return surveysRows() && !RowContent.isImageFolder(files)
+                ? new UnreadFiles(storage, files).warnings(origins)
+                : ImageHints.warnings(storage, files, needsPrompts());
     }
 
     @Override

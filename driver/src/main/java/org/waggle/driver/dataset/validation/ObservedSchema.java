@@ -94,15 +94,16 @@ public record ObservedSchema(
     /**
      * Returns the warnings about the columns and rows; call it on the driver after the job.
      *
+     * @param rules those of the model that reads the rows, if any
      * @param locations a {@link RowLocation#resolver}
      * @throws org.waggle.common.failure.RunException if the meaning of a detected label is ambiguous
      */
     public List<Warning> warnings(
-            RowTask settings, RequiredColumns required, boolean readsImages, Function<Row, String> locations) {
+            RowTask settings, RequiredColumns required, Optional<DataRules> rules, Function<Row, String> locations) {
         Consumers consumers = required.consumers();
         PartitionSurvey survey = survey(settings);
         survey.classes().refuse(settings);
-        List<Warning> warnings = unread(survey, settings, required, readsImages, locations);
+        List<Warning> warnings = unread(survey, settings, required, rules, locations);
         survey.prompts().warning().ifPresent(warnings::add);
         warnings.addAll(survey.rewards().warnings(consumers.train().rewards()));
         warnings.addAll(survey.labels().warnings(consumers.phases()));
@@ -138,7 +139,7 @@ public record ObservedSchema(
             PartitionSurvey survey,
             RowTask settings,
             RequiredColumns required,
-            boolean readsImages,
+            Optional<DataRules> rules,
             Function<Row, String> locations) {
         Consumers consumers = required.consumers();
         CodeReaders code = new CodeReaders(consumers);
@@ -146,13 +147,19 @@ public record ObservedSchema(
         // Spark's binaryFile source names the file that the images' column holds.
         Predicate<String> isFileName = column -> column.equals("path")
                 && PromptImageColumn.FILE_CONTENT.equals(settings.columns().get(RowTask.IMAGES));
-        warnings.addAll(new UnreadColumns(
-                        settings,
-                        consumers.imitate(),
-                        required.reply() || required.pair(),
-                        readsImages,
-                        code.or(consumers.newDataColumn()::equalsIgnoreCase).or(isFileName))
-                .of(survey.columns(), survey.findings(), survey.prompts().areShared()));
+        UnreadColumns columns = new UnreadColumns(
+                settings,
+                consumers.imitate(),
+                required.reply() || required.pair(),
+                rules.map(DataRules::content).equals(Optional.of(RowContent.TEXT_WITH_IMAGES)),
+                code.or(consumers.newDataColumn()::equalsIgnoreCase).or(isFileName));
+        warnings.addAll(
+                rules.filter(DataRules::surveysTexts).isPresent()
+                        ? columns.of(
+                                survey.columns(),
+                                survey.findings(),
+                                survey.prompts().areShared())
+                        : columns.splits(survey.columns()).stream().toList());
         warnings.addAll(survey.findings().warnings(locations, code));
         return warnings;
     }

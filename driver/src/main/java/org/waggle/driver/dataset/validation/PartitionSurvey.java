@@ -47,7 +47,7 @@ public record PartitionSurvey(
     }
 
     boolean isEmpty() {
-        return rewards.rows() == 0 && hints.isEmpty() && texts.isEmpty();
+        return rewards.rows() == 0 && columns.rows() == 0 && hints.isEmpty() && texts.isEmpty();
     }
 
     /** Adds the survey of later rows. */

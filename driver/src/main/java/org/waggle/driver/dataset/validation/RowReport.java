@@ -39,12 +39,15 @@ record RowReport(
         texts.replaceAll((hint, detail) -> hint.text(detail, model.name()));
         survey.hints().add(texts, place);
         try {
-            if (rules.surveysRows()) {
+            if (rules.surveysRows() && rules.surveysTexts()) {
                 survey.count(problem, ValidatedRows.status(examined), required);
                 if (required.consumers().imitate()) {
                     survey.classes().add(settings, problem, required.label());
                 }
                 survey(row, preview, problem, survey, place);
+            } else if (rules.surveysRows() && UnreadColumns.areSurveyed(settings)) {
+                // Media have no words to compare the other columns with.
+                survey.columns().add(row, preview, new Problem("", problem.prompt(), "", Map.of()));
             }
         } catch (BadRow e) {
             // The survey also reads columns that this recipe does not need, which must not make the row invalid.

@@ -71,6 +71,11 @@ record TextDataRules(RowTask settings, RequiredColumns required, ModelSpec model
     }
 
     @Override
+    public boolean surveysTexts() {
+        return true;
+    }
+
+    @Override
     public String lengthLimits() {
         int sampled = Math.max(
                 required.consumers().train().sampledTokens(),
