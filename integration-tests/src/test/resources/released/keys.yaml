@@ -30,6 +30,7 @@ advantage.normalize-then-sum.epsilon: always
 advantage.per-prompt.history: always
 advantage.sign-weighted.right: always
 advantage.sign-weighted.threshold: always
+advantage.sign-weighted.verifiers: []
 advantage.sign-weighted.wrong: always
 advantage.top-entropy-tokens.advantage: always
 advantage.top-entropy-tokens.share: always
@@ -74,6 +75,7 @@ checkpoints.keep-last: always
 composer.cosine-length.composer: always
 composer.cosine-length.threshold: always
 composer.cosine-length.too-long: always
+composer.cosine-length.verifiers: []
 composer.directional.allow-empty: true
 composer.gated-by-priority.composer: always
 composer.gated-by-priority.gates: always

@@ -8,8 +8,13 @@ import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.waggle.common.recipe.Components;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.spi.ComponentRegistry;
+import org.waggle.driver.recipe.ShippedRecipe;
 import org.waggle.driver.train.phase.PhasePlugin;
+import org.waggle.executor.prompt.task.Query;
 import org.yaml.snakeyaml.Yaml;
 
 /** The training data that the methods for self-judging policies select from a given rollouts table. */
@@ -56,5 +61,25 @@ class JudgeQueriesIT {
         assertThat(selected("spark-pairwise", rows)).containsExactly("a||7|so\n8");
         assertThat(selected("spark-reflect", rows))
                 .containsExactlyInAnyOrder(reflection.formatted("a", "so\n8"), reflection.formatted("b", "9"));
+    }
+
+    @Test
+    void aWrongAnswerInTheRightFormatIsRejected() {
+        Recipe recipe = new RecipeReader(ShippedRecipe.REGISTRY, new ShippedRecipe("arithmetic-grpo.yaml"))
+                .read("my.yaml", """
+                    {models: {policy: ./small}, task: addition, rewards: {correct: math, format: format-tags},
+                     phases: [grpo, {type: spark-pairwise, task: {judge: {type: judge, model: policy, question: q, compares: true}}}]}
+                    """, List.of());
+        String sql = Components.find(recipe.lastPhase(), Query.class).get(0).sql();
+
+        assertThat(SharedSpark.session().sql("""
+            WITH rollouts AS (
+              SELECT *, 1 AS step, 'rl' AS phase, 'q' AS prompt, 'g' AS group_id, '' AS chat, 'stop_string' AS stop_reason,
+                1D AS reward, map('correct', correct, 'format', 1 - correct) AS rewards
+              FROM VALUES (0, 'tagged', 0D), (1, 'plain', 1D), (2, 'unchecked', double('NaN'))
+                AS given(sample, completion, correct))
+            SELECT * FROM (%s)\
+            """.formatted(sql)).first().mkString("|"))
+                .isEqualTo("q||plain|tagged");
     }
 }

@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.OptionalDouble;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -55,6 +57,15 @@ public record Scores(double[] values, double[][] steps, List<Remark> remarks) {
     /** Returns whether the reward applies to the completion at an index. */
     public boolean applies(int index) {
         return remarks.get(index).applies();
+    }
+
+    /** Returns a completion's lowest score in the named channels; empty if none of them applies. */
+    public static OptionalDouble lowest(Map<String, Scores> channels, List<String> names, int index) {
+        return names.stream()
+                .flatMap(name -> Stream.ofNullable(channels.get(name)))
+                .filter(scores -> scores.applies(index) && !Double.isNaN(scores.values[index]))
+                .mapToDouble(scores -> scores.values[index])
+                .min();
     }
 
     /** Returns the scores at the given indices, in that order. */

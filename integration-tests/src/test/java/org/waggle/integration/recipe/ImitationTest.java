@@ -100,4 +100,29 @@ class ImitationTest {
         assertThat(QueryChats.warnings(read(keys.formatted("answer AS completion"))))
                 .isEmpty();
     }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            math | w-reinforce | verifiers=[a]
+            own | w-reinforce | verifiers=[a]
+            math | light-if | verifiers=[a]
+            math | {type: w-reinforce, advantage: {threshold: 1.5}} | verifiers=[]
+            math | grpo, spark-reflect, spark-reflect | array(rewards['a'])
+            """)
+    void aBonusForTheFormatMakesNoCompletionCorrect(String a, String phases, String expected) {
+        Recipe recipe = read("rewards: {a: %s, b: format-tags}, phases: [%s]"
+                .formatted(
+                        REWARDS.getOrDefault(a, a), phases.replaceFirst("spark-reflect", "{type: $0, name: first}")));
+
+        assertThat(recipe.lastPhase().toString()).contains(expected);
+    }
+
+    @Test
+    void aRunStopsIfNoRewardIsKnownToDecideWhatIsCorrect() {
+        assertThatThrownBy(
+                        () -> read("rewards: {a: %1$s, b: %1$s}, phases: [w-reinforce]".formatted(REWARDS.get("own"))))
+                .hasMessageContaining("which of the rewards a, b of phases[0] says whether a completion is correct");
+        assertThatThrownBy(() -> read("rewards: {a: math}, phases: [{type: w-reinforce, advantage: {verifiers: [b]}}]"))
+                .hasMessageContaining("Invalid verifiers of phases[0]: b (must be among [a])");
+    }
 }

@@ -10,8 +10,16 @@ import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Verifier;
 
 /** Resolves the {@code auto} keys of a selector of completions to imitate, from the rewards of its phase. */
-record ImitationChoices(TrainingChoices phase) {
+record ImitationChoices(TrainingChoices phase, boolean isOpen) {
     static final String NO_BOUND = "-1e300";
+
+    ImitationChoices(TrainingChoices phase) {
+        this(
+                phase,
+                Stream.of("min-reward", "threshold")
+                        .flatMap(bound -> YamlPath.child(phase.key().record(), bound).stream())
+                        .anyMatch(bound -> bound.origin() == YamlNode.Origin.AUTO));
+    }
 
     String threshold() {
         return text("relative").equals("true")
@@ -67,9 +75,6 @@ record ImitationChoices(TrainingChoices phase) {
 
     /** Returns no channel if the selector was given its bound, which then decides alone. Penalties are left out. */
     private List<String> channels(BiPredicate<String, Reward> test) {
-        boolean isOpen = Stream.of("min-reward", "threshold")
-                .flatMap(bound -> YamlPath.child(phase.key().record(), bound).stream())
-                .anyMatch(bound -> bound.origin() == YamlNode.Origin.AUTO);
         return phase.rewards().entrySet().stream()
                 .filter(each -> isOpen && test.test(each.getKey(), each.getValue()))
                 .map(each -> each.getKey())

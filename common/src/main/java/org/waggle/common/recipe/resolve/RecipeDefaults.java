@@ -63,6 +63,7 @@ record RecipeDefaults(RecipeSchema schema, RecordReader records, ResolutionConte
         new EpisodeContext(choices).open();
         new ImpliedDefaults(choices, settings).apply();
         new StopTokens(choices).adjust();
+        new VerifiedRewards(choices).apply();
         if (nodes != null) {
             recipe.values().put(NODES, nodes);
         }

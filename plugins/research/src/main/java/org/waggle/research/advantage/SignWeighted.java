@@ -1,8 +1,11 @@
 package org.waggle.research.advantage;
 
 import java.util.Arrays;
+import java.util.List;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
+import org.waggle.common.data.ScoredGroup;
+import org.waggle.common.data.Scores;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.SequenceAdvantage;
 
@@ -28,13 +31,27 @@ public record SignWeighted(
         double wrong,
 
         @Default("0.5") @Doc("Reward above which a completion is correct.")
-        double threshold)
+        double threshold,
+
+        @Default("[]")
+        @Doc("Reward channels whose lowest score is compared with the threshold, in place of the composed reward. If"
+                + " neither key is given: those that check the ground truth, else the only one about the content.")
+        List<String> verifiers)
         implements SequenceAdvantage {
     public SignWeighted {
         Check.nonNegative("right", right);
         Check.nonNegative("wrong", wrong);
         Check.that(right > 0 || wrong > 0, "wrong", wrong, "must be > 0 if right is 0: nothing would be learned");
         Check.that(Double.isFinite(threshold), "threshold", threshold, "must be finite");
+        verifiers = List.copyOf(verifiers);
+    }
+
+    @Override
+    public float[][] estimate(ScoredGroup group) {
+        double[] verified = new double[group.rewards().length];
+        Arrays.setAll(
+                verified, i -> Scores.lowest(group.channels(), verifiers, i).orElse(group.rewards()[i]));
+        return SequenceAdvantage.super.estimate(new ScoredGroup(group.group(), group.channels(), verified));
     }
 
     @Override

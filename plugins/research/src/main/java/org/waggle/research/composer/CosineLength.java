@@ -1,6 +1,7 @@
 package org.waggle.research.composer;
 
 import java.util.Collection;
+import java.util.List;
 import java.util.SortedMap;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
@@ -28,11 +29,17 @@ public record CosineLength(
         double tooLong,
 
         @Default("weighted-sum") @Doc("Composer that computes the reward before length shaping.")
-        Composer composer)
+        Composer composer,
+
+        @Default("[]")
+        @Doc("Reward channels whose lowest score is compared with the threshold, in place of the composed reward. If"
+                + " neither key is given: those that check the ground truth, else the only one about the content.")
+        List<String> verifiers)
         implements Composer {
     public CosineLength {
         Check.that(Double.isFinite(threshold), "threshold", threshold, "must be finite");
         Check.that(Double.isFinite(tooLong), "too-long", tooLong, "must be finite");
+        verifiers = List.copyOf(verifiers);
     }
 
     @Override
@@ -42,10 +49,16 @@ public record CosineLength(
             double share = (double) group.completions().get(i).sampledLength()
                     / group.settings().maxTokens();
             double factor = (1 - Math.cos(Math.PI * share)) / 2;
-            double weighed = rewards[i] >= threshold ? 2 * factor * rewards[i] : -factor;
+            boolean isCorrect = Scores.lowest(channels, verifiers, i).orElse(rewards[i]) >= threshold;
+            double weighed = isCorrect ? 2 * factor * rewards[i] : -factor;
             rewards[i] = share >= 1 ? tooLong : weighed;
         }
         return rewards;
+    }
+
+    @Override
+    public boolean uses(String channel) {
+        return composer.uses(channel);
     }
 
     @Override

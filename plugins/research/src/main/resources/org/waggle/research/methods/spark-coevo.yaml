@@ -9,13 +9,12 @@ keys:
   rewards: {right: {type: verdict, form: auto}}
   task:
     type: judgements
-    beginnings: 0
     task:
       type: query
       columns: {prompt: prompt, completion: completion, label: label}
       sql: |-
         WITH latest AS (
-          SELECT *, reward >= 1 AS label FROM rollouts
+          SELECT *, /* verified */ reward >= 1 AS label FROM rollouts
           WHERE phase = (SELECT max_by(phase, step) FROM rollouts WHERE rewards['right'] IS NULL)
             AND completion RLIKE r'\S' AND NOT isnan(reward))
         SELECT prompt, chat, min_by(completion, sample) AS completion, label

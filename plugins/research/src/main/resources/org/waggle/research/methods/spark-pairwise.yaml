@@ -9,15 +9,14 @@ keys:
   rewards: {right: {type: verdict, form: auto}}
   task:
     type: judgements
-    beginnings: 0
     task:
       type: query
       columns: {prompt: prompt, chosen: chosen, rejected: rejected}
       max-tokens: 4096
       sql: |-
         SELECT prompt, chat,
-          min_by(completion, sample) FILTER (WHERE reward >= 1) AS chosen,
-          min_by(completion, sample) FILTER (WHERE reward < 1) AS rejected
+          min_by(completion, sample) FILTER (WHERE /* verified */ reward >= 1) AS chosen,
+          min_by(completion, sample) FILTER (WHERE /* verified */ reward < 1) AS rejected
         FROM rollouts
         WHERE phase = (SELECT max_by(phase, step) FROM rollouts WHERE rewards['right'] IS NULL)
           AND completion RLIKE r'\S' AND stop_reason <> 'length' AND NOT isnan(reward)

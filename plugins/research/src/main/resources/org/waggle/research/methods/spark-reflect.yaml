@@ -15,7 +15,8 @@ keys:
         SELECT prompt, chat, answer, md5(group_id) < '8' AS is_whole, min_by(completion, sample) AS completion
         FROM rollouts
         WHERE phase = (SELECT max_by(phase, step) FROM rollouts WHERE rewards['right'] IS NULL)
-          AND reward < 1 AND completion RLIKE r'\S' AND stop_reason <> 'length'
+          AND /* verified */ reward < 1 AND NOT isnan(reward)
+          AND completion RLIKE r'\S' AND stop_reason <> 'length'
         GROUP BY group_id, prompt, chat, answer)
       SELECT concat(prompt, '\n\nThis earlier answer is incorrect:\n',
           if(is_whole, completion, regexp_extract(completion, r'(.*\S)\s*\z', 1)),
