@@ -134,7 +134,7 @@ record AnswerChoices(List<String> texts, List<String> labels) {
         if (key.isEmpty() || (key.equals("-1") && !texts.contains(key))) {
             return "";
         }
-        boolean isText = isAnswerAChoice(row) || (row.has(BY_TEXT) && texts.contains(key));
+        boolean isText = isAnswerAChoice(row) || (row.has(BY_TEXT) && texts.contains(key) && !mayBeIndex(row, key));
         int index = isText ? texts.indexOf(key) : asShown(row, unambiguousIndex(row, key));
         if (index < 0 || index >= texts.size()) {
             throw new BadRow(
@@ -142,6 +142,11 @@ record AnswerChoices(List<String> texts, List<String> labels) {
                     row.column(RowTask.ANSWER), OneLine.of(key), texts.size());
         }
         return letter(index);
+    }
+
+    /** One stray value beside a list makes all answers look like texts, which must not shift its positions. */
+    private static boolean mayBeIndex(RoleValues row, String key) {
+        return row.has(RowTask.CHOICES) && row.settings().hasDetectedColumns() && key.matches("[0-9]+");
     }
 
     private int asShown(RoleValues row, int stored) throws BadRow {

@@ -26,6 +26,9 @@ public record SplitName(String name) {
     private static final Pattern PARTITION = Pattern.compile("(?<![^/])([^/=]+)=([^/]*)/");
     private static final Pattern HOLD_OUT = Pattern.compile("(?i)h[eo]ld[-_ ]?out");
 
+    /** With an object, as in validate_address, the word names a task. */
+    private static final Pattern VERB = Pattern.compile("(?i)validate(?=[-_ ]?+(?!set|data)\\p{L})");
+
     /** The standard splits, each with its keywords. */
     public enum Kind {
         TRAIN("train|training|trn|restval"),
@@ -93,7 +96,8 @@ public record SplitName(String name) {
     }
 
     private static Stream<String> words(String text) {
-        return SEPARATORS.splitAsStream(HOLD_OUT.matcher(text).replaceAll("holdout"));
+        return SEPARATORS.splitAsStream(
+                VERB.matcher(HOLD_OUT.matcher(text).replaceAll("holdout")).replaceAll("check"));
     }
 
     /** Returns whether this is a validation or test split. */

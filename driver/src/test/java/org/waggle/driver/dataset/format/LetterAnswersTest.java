@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,6 +50,18 @@ class LetterAnswersTest {
         assertThatThrownBy(() -> readBeside("B", choices))
                 .isInstanceOf(BadRow.class)
                 .hasMessageContaining("the position of one choice and the text of another");
+    }
+
+    @Test
+    void aStrayAnswerDoesNotTurnPositionsIntoTexts() throws Exception {
+        String choices = "'choices':['1','2','3','4']";
+        ObjectNode indexed = ((ObjectNode) row(choices, "")).put("answer", 2);
+        AutoMap<String> detected = new AutoMap<>();
+        detected.putAll(
+                DatasetFormats.roles(new Schema().add(row(choices, "99")).add(indexed), "data"));
+
+        assertThat(new RowProblem(Settings.of(detected), true, true).of(indexed).answer())
+                .isEqualTo("C");
     }
 
     @Test
