@@ -75,8 +75,20 @@ public record Numeric(
     /** LaTeX's separators of thousands. */
     private static final Pattern LATEX_COMMA = Pattern.compile("(?<=[0-9])(?:\\{,}|,\\\\!|\\\\,)(?=[0-9]{3})");
 
-    /** The end of a line, or a further formula, as in {@code 12 is the value of $x$}. */
-    private static final Pattern END_OF_VALUE = Pattern.compile("\\n| \\$| \\\\\\(");
+    /** What precedes the digits of an operand, or of the end of a range or a list. {@code 1/2 or 0.5} only restates. */
+    private static final Pattern AFTER_PART = Pattern.compile("(?i)(?:"
+            + "(?:[/^√]|}\\{|sqrt|\\\\(?:log|ln|sin|cos|tan)|\\b(?:minus|negative))[ ({-]*"
+            + "|(?:[0-9)}%]|\\b[nxyz]) ?(?:[-–+×÷·]|\\\\(?:times|cdot|div|pm)) ?|[a-z]-|[0-9)](?: \\* |\\*\\*?| x |:)"
+            + "|(?<![/0-9.])[0-9][0-9.]*,? (?:or|(?:or )?(?:maybe|perhaps|possibly)) -?"
+            + "|(?<![0-9.,]|(?:(?:rose|grew|fell|went|dropped|crease[sd]) from|round[a-z]{0,3}) [$€£¥₹]?)[0-9][0-9.,]* to -?"
+            + "|between \\S+ and -?|[0-9], ?-?[0-9.]+(?:, ?|,? and )-?"
+            + ")[$€£¥₹]?\\z");
+
+    /** What follows the first factor or term of a formula. */
+    private static final Pattern BEFORE_PART = Pattern.compile(" ?(?:[π√]|\\\\?(?:pi|sqrt)\\b|[-+*^] ?[a-z]\\b)");
+
+    /** The number of characters in which {@link #AFTER_PART} is sought. */
+    private static final int CONTEXT = 40;
 
     /** The numbers of a statement that are tried, since each try parses the reply. */
     private static final int MAX_STATED = 8;
@@ -149,24 +161,18 @@ public record Numeric(
                 .results()
                 .reduce((earlier, later) -> later)
                 .filter(number -> !isExcluded(signed, number))
-                .filter(number -> isWholeValue(signed, number))
+                .filter(number -> !isPart(signed, number))
                 .map(MatchResult::group)
                 .orElse("");
     }
 
-    /**
-     * Returns whether {@code math} reads the rest of a number's line as that number, and not as a range, a formula or a
-     * list. The work before it, up to a sign such as {@code =} or {@code ->}, need not be mathematics.
-     */
-    private static boolean isWholeValue(String text, MatchResult number) {
-        int start = number.start();
-        while (start > 0 && "\n=>".indexOf(text.charAt(start - 1)) < 0) {
-            start--;
-        }
-        String rest = text.substring(start, number.end()) + END_OF_VALUE.split(text.substring(number.end()), 2)[0];
-        return parse(number.group())
-                .filter(value -> MathAnswer.matches(value.toPlainString(), rest.strip()))
-                .isPresent();
+    /** Only a number's neighbors count, since the rest of its line may be work, a restatement or no language at all. */
+    private static boolean isPart(String text, MatchResult number) {
+        int digits = number.start() + ("+-".indexOf(text.charAt(number.start())) < 0 ? 0 : 1);
+        return AFTER_PART
+                        .matcher(text.substring(Math.max(0, digits - CONTEXT), digits))
+                        .find()
+                || BEFORE_PART.matcher(text).region(number.end(), text.length()).lookingAt();
     }
 
     private static boolean isExcluded(String text, MatchResult number) {

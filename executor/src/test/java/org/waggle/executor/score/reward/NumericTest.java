@@ -135,10 +135,17 @@ class NumericTest {
             3 | $8-$3
             12 | It takes 10-12 days
             12 | It takes 10 to 12 days.
+            12 | It takes from 10 to 12 days.
             2 | \\sqrt{2}
             2 | So $x = \\sqrt{2}$.
             3 | 2^3
             3 | It is 2^3.
+            12 | It is between 10 and 12.
+            12 | 10, 11, 12
+            12 | It is 11 or maybe 12.
+            12 | So $x + 12$.
+            12 | The area is $12\\pi$.
+            30 | At 3:30.
             """)
     void aPartOfAValueIsNoAnswerWithEitherSign(String part, String text) {
         Numeric last = new Numeric(0, false, Numeric.Reading.LAST, UnfinishedReasoning.ZERO);
@@ -172,6 +179,21 @@ class NumericTest {
             })
     void aNumberThatStandsAloneIsTheAnswer(String text) {
         assertThat(score(new Numeric(0, false, Numeric.Reading.LAST, UnfinishedReasoning.ZERO), "12", text))
+                .isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            12.33 | Each gets 37/3 ≈ 12.33 dollars.
+            0.33 | The probability is 1/3 (about 0.33).
+            0.83 | It is 5/6 or 0.83.
+            25 | The share is 0.25 (25%).
+            12 | She has 5 pears and 12 apples.
+            12 | The price rose from 10 to 12.
+            7 | q#k7}z
+            """)
+    void theRestOfItsLineDoesNotHideTheLastNumber(String answer, String text) {
+        assertThat(score(new Numeric(0, false, Numeric.Reading.LAST, UnfinishedReasoning.ZERO), answer, text))
                 .isEqualTo(1);
     }
 

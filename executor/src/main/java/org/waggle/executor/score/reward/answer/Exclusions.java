@@ -34,14 +34,21 @@ public final class Exclusions {
     private static final String CLOSING = "(?i)^(?:[$*}%]|\\\\\\))* ";
     private static final String ENDING = "[ *}]*(?:[.!\\n]|$)";
     private static final Pattern AFTER = Pattern.compile(
-            CLOSING + "(?:or (?:more|less)" + ENDING
-                    + "|is (?:wrong|incorrect|too (?:high|low|large|small))|(?:is not|isn['’]t|can(?:not|['’]t) be) (?:correct|right|the answer))");
+            CLOSING
+                    + "(?:is (?:wrong|incorrect|too (?:high|low|large|small))|(?:is not|isn['’]t|can(?:not|['’]t) be) (?:correct|right|the answer))");
+
+    /** A bound that ends a sentence needs no "is" before it, since most languages' verbs are not translated. */
+    private static final Pattern FINAL = Pattern.compile(CLOSING + "or (?:more|less)" + ENDING);
+
+    /** A sentence that states what is needed or allowed, where the bound is the answer. */
+    private static final Pattern DEMAND = Pattern.compile(
+            "(?i)\\b(?:must|should|can|need(?:s|ed)?|require[sd]?|m(?:in|ax)imum|ha(?:s|ve|d) to) [^.!?\\n]*$");
 
     /**
      * Matches a bound after a number that counts as {@code at least} before it would, but not {@code or more simply}.
      */
     private static final Pattern TRAILING = Pattern.compile(CLOSING
-            + "(?:or (?:more|less)(?:[^a-z ]| [^a-z]| [a-z]*[a-xz]\\b)|(?:at (?:least|most)|and (?:above|below|up|over|under))"
+            + "(?:or (?:more|less)(?:$|[^a-z ]| [^a-z]| [a-z]*[a-xz]\\b)|(?:at (?:least|most)|and (?:above|below|up|over|under))"
             + ENDING
             + ")");
 
@@ -67,6 +74,8 @@ public final class Exclusions {
         String following = text.substring(end, Math.min(text.length(), end + CONTEXT));
         return before.matcher(preceding).find()
                 || AFTER.matcher(following).lookingAt()
+                || (FINAL.matcher(following).lookingAt()
+                        && !DEMAND.matcher(preceding).find())
                 || (TRAILING.matcher(following).lookingAt()
                         && before.matcher(preceding
                                         .replaceFirst(OPENING, " at least ")

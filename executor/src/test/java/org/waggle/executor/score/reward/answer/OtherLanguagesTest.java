@@ -129,6 +129,15 @@ class OtherLanguagesTest {
             0 ~ సమాధానం 12 కంటే ఎక్కువ.
             0 ~ Die Antwort ist 12 oder mehr.
             0 ~ The answer is 12 or more apples.
+            0 ~ 정답은 12 초과입니다.
+            0 ~ 합계는 12를 초과합니다.
+            0 ~ It must be 12 or more
+            0 ~ She needs a bus. There are 12 seats or more.
+            1 ~ She must sell 12 tickets or more.
+            1 ~ She must sell \\boxed{12} tickets or more.
+            1 ~ He needs \\(\\boxed{12}\\) or higher.
+            1 ~ 예산을 12달러 초과했습니다
+            1 ~ La réponse est 12 ou plus précisément douze.
             1 ~ バスは12台以上必要です。
             1 ~ 10以上なので、答えは12です。
             1 ~ 答えは12です。以上です。
