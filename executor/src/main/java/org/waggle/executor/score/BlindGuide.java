@@ -14,6 +14,7 @@ import org.waggle.common.spi.StepContext;
 import org.waggle.executor.prompt.task.RowTask;
 import org.waggle.executor.rollout.CandidateScorer;
 import org.waggle.executor.score.reward.external.HttpReward;
+import org.waggle.executor.score.reward.judge.JudgeReward;
 
 /**
  * Guides a search in an evaluation without the ground truth. With it, the best of n completions would be right as often
@@ -42,9 +43,12 @@ public record BlindGuide(ScoreWorker worker) implements CandidateScorer {
     public static boolean mayVerify(Reward reward, Set<String> truths) {
         boolean isOpaque = reward.takesSourceColumns()
                 || !Components.find(reward, HttpReward.class).isEmpty();
+        // Without the ground truth, a judge's own template would present an empty reference.
+        boolean showsReference = Components.find(reward, JudgeReward.class).stream()
+                .anyMatch(judge -> judge.prompt().contains("{answer}"));
         return !reward.neededColumns(truths).isEmpty()
                 || !OwnRowsOnly.inspecting(reward).isEmpty()
-                || (isOpaque && !truths.isEmpty());
+                || ((isOpaque || showsReference) && !truths.isEmpty());
     }
 
     @Override

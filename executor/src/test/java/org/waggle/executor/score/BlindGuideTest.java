@@ -2,18 +2,25 @@ package org.waggle.executor.score;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.Group;
+import org.waggle.common.data.Precision;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Scores;
 import org.waggle.common.data.Seed;
 import org.waggle.common.recipe.FailedReward;
+import org.waggle.common.recipe.Quantization;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
 import org.waggle.executor.Examples;
+import org.waggle.executor.rollout.inference.Prompting;
+import org.waggle.executor.score.reward.judge.JudgeReasoning;
+import org.waggle.executor.score.reward.judge.JudgeReward;
+import org.waggle.executor.score.reward.judge.VerdictForm;
 
 class BlindGuideTest {
     /** Scores the length of the ground truth that it is shown. */
@@ -41,5 +48,45 @@ class BlindGuideTest {
     void onlyAGuideThatCannotScoreWithoutTheGroundTruthSeesIt() {
         assertThat(guided(new Peeking(Set.of()))).containsExactly(0);
         assertThat(guided(new Peeking(Set.of("answer")))).containsExactly(2);
+    }
+
+    @Test
+    void aJudgeVerifiesIfItsOwnTemplateNamesTheGroundTruth() {
+        Set<String> truths = Set.of("answer");
+        Reward comparing = judge("{question} {answer} {completion}");
+
+        assertThat(BlindGuide.mayVerify(comparing, truths)).isTrue();
+        assertThat(BlindGuide.mayVerify(comparing, Set.of())).isFalse();
+        assertThat(BlindGuide.mayVerify(judge("{question} {completion}"), truths))
+                .isFalse();
+    }
+
+    private static Reward judge(String template) {
+        return new JudgeReward(
+                "m",
+                "Right?",
+                "",
+                Map.of(),
+                JsonNodeFactory.instance.objectNode(),
+                600,
+                0,
+                1,
+                new VerdictForm.YesNo(),
+                false,
+                false,
+                "",
+                1,
+                Examples.SAMPLING,
+                true,
+                template,
+                "",
+                Prompting.AUTO,
+                Map.of(),
+                Precision.FLOAT32,
+                1,
+                JudgeReasoning.BRIEF,
+                Quantization.AUTO,
+                0,
+                true);
     }
 }
