@@ -278,10 +278,9 @@ public final class EpisodeFormat {
     }
 
     /** Parses a completion that is no episode, in the model's syntax for calls to its problem's tools. */
-    static Action singleTurn(Prompts prompts, Problem problem, Completion completion) {
-        EpisodeFormat format = new EpisodeFormat(prompts, problem.chat(), problem);
-        format.opened = completion.extra().getOrDefault(Completion.OPENED, "");
-        return format.action(completion.tokens(), completion.text());
+    Action singleTurn(Completion completion) {
+        opened = completion.extra().getOrDefault(Completion.OPENED, "");
+        return action(completion.tokens(), completion.text());
     }
 
     /** Parses a turn that is given as text. Arguments are converted to the types of the tools' schemas. */

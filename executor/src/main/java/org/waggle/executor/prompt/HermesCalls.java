@@ -3,7 +3,9 @@ package org.waggle.executor.prompt;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.waggle.common.data.Action;
 import org.waggle.common.data.Completion;
@@ -18,12 +20,17 @@ import org.waggle.executor.text.toolcall.TurnParser;
 public final class HermesCalls {
     private HermesCalls() {}
 
-    /** Returns a sampled completion with {@link Completion#WITH_CALLS}, if its problem has tools. */
-    public static Completion noted(Prompts prompts, Problem problem, Completion completion) {
-        return tools(problem).isEmpty() || completion.extra().containsKey(Completion.EPISODE)
-                ? completion
-                : completion.with(
-                        Completion.WITH_CALLS, written(EpisodeFormat.singleTurn(prompts, problem, completion)));
+    /** Returns a problem's sampled completions with {@link Completion#WITH_CALLS}, if it has tools. */
+    public static List<Completion> noted(Prompts prompts, Problem problem, List<Completion> completions) {
+        Predicate<Completion> isTurn = each -> !each.extra().containsKey(Completion.EPISODE);
+        if (completions.stream().noneMatch(isTurn) || tools(problem).isEmpty()) {
+            return completions;
+        }
+        EpisodeFormat format = new EpisodeFormat(prompts, problem.chat(), problem);
+        return completions.stream()
+                .map(each ->
+                        isTurn.test(each) ? each.with(Completion.WITH_CALLS, written(format.singleTurn(each))) : each)
+                .toList();
     }
 
     /**

@@ -124,7 +124,10 @@ class EpisodeFormatTest {
                 StopReason.END_OF_SEQUENCE,
                 Origin.PROMPT,
                 Map.of());
-        return HermesCalls.in(problem, HermesCalls.noted(prompts(XML, DEFAULT), problem, sampled))
+        return HermesCalls.in(
+                        problem,
+                        HermesCalls.noted(prompts(XML, DEFAULT), problem, List.of(sampled, sampled))
+                                .get(1))
                 .text();
     }
 

@@ -27,11 +27,11 @@ public final class RewardText {
         }
         Prompts prompts = TokenizerCache.prompts(model);
         Problem problem = group.problem();
-        return group.with(group.completions().stream()
+        List<Completion> tagged = group.completions().stream()
                 .map(completion ->
                         of(prompts.tokenizer(), problem, group.settings().stop(), completion))
-                .map(completion -> followsTrl(problem) ? completion : HermesCalls.noted(prompts, problem, completion))
-                .toList());
+                .toList();
+        return group.with(followsTrl(problem) ? tagged : HermesCalls.noted(prompts, problem, tagged));
     }
 
     static Completion of(Tokenizer tokenizer, Problem problem, List<String> stops, Completion completion) {
