@@ -8,7 +8,7 @@ from types import ModuleType
 import pytest
 import waggle
 from waggle._functions import reward_entry
-from waggle._reward_process import Placement
+from waggle._reward_process import Placement, check_submitted
 
 EVALUATING = """
 import math
@@ -64,3 +64,15 @@ def test_a_reward_whose_evaluated_code_would_lack_globals_stays_in_the_script(ev
     assert stored.partition(b"\n")[2] == b""
     with pytest.raises(waggle.Error, match="Cannot submit the reward calculated: it evaluates code"):
         waggle.Grpo("model", reward).submit([])
+
+
+def test_a_reward_can_do_without_a_scripts_other_values(evaluating, tmp_path):
+    placement = Placement("auto", False, [], tmp_path, {})
+    reward = evaluating(EVALUATING + SECRETS + "MODEL, TARGETS = 'Qwen/Qwen3-0.6B', [24]")
+
+    stored = Path(placement.script_entry("calculated", reward)["file"]).read_bytes()
+
+    assert placement.in_script == {"calculated": reward}
+    assert b"hunter2" not in stored
+    assert pickle.loads(stored.partition(b"\n")[2])(["(1 + 3) * 6"]) == [24]
+    check_submitted("auto", {"calculated": reward}, [])

@@ -3,6 +3,7 @@
 import pytest
 import waggle
 from test_manual import TINY_MODEL
+from waggle._reward_process import check_submitted
 
 
 def length(completions, **columns):
@@ -55,3 +56,15 @@ def test_a_submitted_reward_cannot_keep_state():
 
     with pytest.raises(waggle.Error, match=r"Cannot submit the rewards novel: .* each executor has its own copy"):
         waggle.Grpo(TINY_MODEL, novel).submit([])
+
+
+def test_a_submitted_reward_may_read_a_table_and_fill_its_own_list():
+    weights = {"yes": 1.0}
+
+    def weighted(completions, **_):
+        scores = [0.0] * len(completions)
+        for index, completion in enumerate(completions):
+            scores[index] = weights.get(completion, 0.0)
+        return scores
+
+    check_submitted("auto", {"weighted": weighted}, [])

@@ -184,7 +184,7 @@ class Corrections:
     def _replace(self, use: _Use, function: Function, *, in_script: bool) -> None:
         if in_script:
             self.in_script[use.channel] = function
-            pickle = Pickle.of(function, must_be_whole=True)
+            pickle = Pickle.of(function, needs_symbols=True)
             self._set("reward", use.key, pickle.script_entry(self._scratch, reward_name(function), use.channel))
         else:
             self._set("reward", use.key, reward_entry(function, self._scratch) | {"process": "executors"})

@@ -114,12 +114,17 @@ def share_results(functions: Sequence[Any]) -> bool:
     return any(_shares(one, other, _is_empty_collection) for one, other in itertools.combinations(walks, 2))
 
 
-def keeps_state(function: Any) -> bool:
-    """Returns whether a function may change a variable, an attribute or a collection that outlives its call."""
+def keeps_state(function: Any, *, surely: bool = False) -> bool:
+    """Returns whether a function may change a variable, an attribute or a collection that outlives its call.
+
+    It surely does if it assigns such a variable, or changes items and holds a collection that is there to be filled.
+    """
     walk = _walked(function)
     codes = [value for value in walk.values() if isinstance(value, CodeType) and "init__" not in value.co_name]
     actions = {instruction.opname for code in codes for instruction in dis.get_instructions(code)}
     changes_items = "STORE_SUBSCR" in actions or any(map(_calls_a_change, codes))
+    if surely:
+        return bool(walk.assigned) or (changes_items and any(map(_is_empty_collection, walk.held)))
     has_collection = any(isinstance(value, MutableSequence | MutableMapping | MutableSet | Iterator) for value in walk.held)
     return bool(walk.assigned) or "STORE_ATTR" in actions or (changes_items and has_collection)
 

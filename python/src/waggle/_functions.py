@@ -118,14 +118,14 @@ class Pickle:
     warnings: tuple[RunWarning, ...] = ()
 
     @classmethod
-    def of(cls, value: Any, *, must_be_whole: bool = False) -> Pickle:
-        """Pickles a function, or a bundle's dict. If it must be whole, an omitted variable is a failure."""
+    def of(cls, value: Any, *, needs_symbols: bool = False) -> Pickle:
+        """Pickles a function, or a bundle's dict. With `needs_symbols`, an omitted value of SymPy is a failure."""
         is_bundle = isinstance(value, dict)
         known = {"fingerprints": fingerprints(value.values() if is_bundle else [value])}
         try:
             pickler = _pickled(value, has_tools=is_bundle)
-            if must_be_whole and pickler.warnings:
-                raise pickle.PicklingError("it evaluates code that may use any global variable, and those may hold secrets")
+            if needs_symbols and pickler.omits_symbols:
+                raise pickle.PicklingError("it evaluates code that may use SymPy symbols which it does not name")
         except Exception as failure:
             unsent = {"roots": [], "unsent": str(failure), "needs_trainer": isinstance(failure, _DriverOnlyError)}
             return cls(unsent | known, failure=str(failure))
@@ -219,6 +219,7 @@ class _Pickler(cloudpickle.CloudPickler):  # type: ignore[misc]
         self._lines: dict[str, dict[int, str]] = {}
         self._paths: set[str] = set()
         self.warnings: list[RunWarning] = []
+        self.omits_symbols = False
         self.dump(value)
 
     def reducer_override(self, value: Any) -> Any:
@@ -266,6 +267,8 @@ class _Pickler(cloudpickle.CloudPickler):  # type: ignore[misc]
                 continue
             except Exception:
                 omitted.append(name)
+                # Unlike a model's name or a table, these are what an evaluated answer is written in.
+                self.omits_symbols |= str(type(value).__module__).startswith("sympy.")
                 continue
             state["__globals__"][name] = value
             if type(value) is ModuleType:  # After `import urllib.parse`, the variable is `urllib`.

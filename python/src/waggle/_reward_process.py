@@ -21,10 +21,10 @@ def checked(process: Any) -> str:
     return str(process)
 
 
-def need_script(functions: Iterable[Any], environment: Sequence[Any]) -> bool:
+def need_script(functions: Iterable[Any], environment: Sequence[Any], *, surely: bool = False) -> bool:
     """Returns whether rewards keep state or pass results on. Only the script calls them in order, with one copy of a variable."""
     free = [one for one in functions if not _is_tied(one, environment)]
-    return any(map(keeps_state, free)) or share_results(free)
+    return any(keeps_state(one, surely=surely) for one in free) or share_results(free)
 
 
 def _is_tied(function: Any, environment: Sequence[Any]) -> bool:
@@ -38,15 +38,19 @@ def check_submitted(process: str, functions: Mapping[str, Any], environment: Seq
         raise ArgumentError('Invalid reward_process: "script" (a submitted run does not wait for its script; use fit)')
     if process != "auto":
         return
-    if need_script(functions.values(), environment):
+    if need_script(functions.values(), environment, surely=True):
         raise ArgumentError(
             f"Cannot submit the rewards {', '.join(functions)}: some pass results to each other or to later calls in a variable,"
             ' and each executor has its own copy (use fit; for a mere cache, set reward_process="executors")'
         )
     for name, function in functions.items():
-        if not _is_tied(function, environment) and Pickle.of(function).warnings:
+        if (
+            not _is_tied(function, environment)
+            and Pickle.of(function).warnings
+            and Pickle.of(function, needs_symbols=True).failure
+        ):
             raise ArgumentError(
-                f"Cannot submit the reward {name}: it evaluates code that may use global variables which the executors would"
+                f"Cannot submit the reward {name}: it evaluates code that may use SymPy symbols which the executors would"
                 ' lack (use fit, or pass eval a namespace, as in eval(text, {"x": x}))'
             )
 
@@ -85,10 +89,11 @@ class Placement:
                 )
             return None
         is_wanted = self.process == "script" or (self.prefers_script and not shares_state(function, self.environment))
-        pickle = Pickle.of(function, must_be_whole=True)
+        pickle = Pickle.of(function, needs_symbols=True)
         if not is_wanted:
-            if pickle.failure is None or shares_state(function, self.environment):
+            if (pickle.failure is None and not pickle.warnings) or shares_state(function, self.environment):
                 return None
-            print(f"note: the reward function {channel} runs in this script; it cannot be sent, because {pickle.failure}")
+            reason = f"cannot be sent, because {pickle.failure}" if pickle.failure else "may evaluate any global variable"
+            print(f"note: the reward function {channel} runs in this script; it {reason}")
         self.in_script[channel] = function
         return pickle.script_entry(self.folder, reward_name(function), channel)
