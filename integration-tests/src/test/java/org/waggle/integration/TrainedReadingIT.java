@@ -1,6 +1,7 @@
 package org.waggle.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -105,6 +106,23 @@ class TrainedReadingIT {
 
         assertThat(scores(evaluation, table(rows.formatted(1)))).containsExactly("0.0", "1.0");
         assertThat(scores(evaluation, table(rows.formatted(0)))).containsExactly("0.0", "2.0");
+    }
+
+    @Test
+    void anEvaluationStopsWhereTransformWouldLeaveOutAPartOfThePrompt() throws IOException {
+        PolicyEvaluation trained = new PolicyEvaluation()
+                .add("own", trainedOn(Map.of("prompt", "question", "answer", "answer"), Map.of()))
+                .setReward("exact-match");
+        Dataset<Row> passages = table("('Ann is 7.', 'How old is Ann?', '7') AS rows(context, question, answer)");
+        PolicyEvaluation published =
+                new PolicyEvaluation().add("own", sampling(MODEL)).setLabelCol("label");
+        Dataset<Row> reviews =
+                table("('The soup was cold, and it came late.', 'Good?', 'no') AS rows(review, question, label)");
+
+        assertThatThrownBy(() -> trained.evaluate(passages)).hasMessageContaining("whether column context belongs");
+        assertThatThrownBy(() -> published.evaluate(reviews)).hasMessageContaining("whether column review belongs");
+        assertThat(trained.setInputCol("question").evaluate(passages).rows().count())
+                .isOne();
     }
 
     @Test

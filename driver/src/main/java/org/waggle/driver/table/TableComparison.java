@@ -6,6 +6,7 @@ import static org.apache.spark.sql.functions.struct;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -22,6 +23,8 @@ import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.spi.Composer;
+import org.waggle.driver.dataset.validation.CodeReaders;
+import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.spark.Actions;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.spark.Transfers;
@@ -69,9 +72,10 @@ public record TableComparison(String reward, String label, String input, List<St
         RowRewards.Sent scorer = RowRewards.of(
                 table, judging.reading(), judging.rewards(), sum, judging.label(), asked(models, judging, columns));
         // Planning checks a model's columns and settings, so no model fails after another has generated.
-        InferenceHints.sentTo(
-                repeated -> {},
-                () -> IntStream.range(1, models.size()).forEach(index -> generated(models, index, judging, table)));
+        InferenceHints.sentTo(repeated -> {}, () -> {
+            requireWholePrompts(models, judging, table);
+            IntStream.range(1, models.size()).forEach(index -> generated(models, index, judging, table));
+        });
         List<JavaRDD<Row>> stages = new ArrayList<>();
         UnaryOperator<JavaRDD<Row>> staged = rows -> {
             stages.add(computed(rows));
@@ -91,6 +95,23 @@ public record TableComparison(String reward, String label, String input, List<St
         } finally {
             stages.forEach(stage -> Transfers.unpersist(stage, false));
         }
+    }
+
+    /** Models are given their prompt's column, which confirms nothing unless the user has named it. */
+    private void requireWholePrompts(List<Contender> models, Judging judging, Dataset<Row> table) {
+        if (!input.isEmpty() || models.stream().anyMatch(model -> !model.input().isEmpty())) {
+            return;
+        }
+        TableColumns columns = TableColumns.of(table);
+        Contender first =
+                models.stream().filter(Contender::isTrained).findFirst().orElse(models.get(0));
+        TableInputs inputs = TableInputs.of(
+                columns,
+                judging.predicting(first, models, columns).model(),
+                prompts(models, models.indexOf(first), judging, table));
+        Predicate<String> isRewards = new CodeReaders(
+                RequiredColumns.NONE.with(judging.rewards().declared()).consumers());
+        new WholePrompts(new TableInputs(columns, inputs.model(), inputs.roles(), by, false)).require(table, isRewards);
     }
 
     private TestRows testRows(List<Contender> models, List<String> names, Judging judging, Dataset<Row> table) {
