@@ -101,8 +101,11 @@ public record FileBundle(
             version++;
         }
         Path draft = Files.createDirectories(folder).resolve("draft");
-        write(draft);
-        if (version > 0 && Files.mismatch(draft, archive(folder, version - 1)) < 0) {
+        String packedMillis = Long.toString(System.currentTimeMillis());
+        write(draft, packedMillis);
+        // The time of packing is an archive's comment, which comes last and makes no new version.
+        long differs = version == 0 ? 0 : Files.mismatch(draft, archive(folder, version - 1));
+        if (differs < 0 || differs >= Files.size(draft) - packedMillis.length()) {
             Files.delete(draft);
             return Optional.empty();
         }
@@ -113,11 +116,12 @@ public record FileBundle(
         return folder.resolve(String.format(Locale.ROOT, "%s%06d", prefix(key), version));
     }
 
-    private void write(Path archive) throws IOException {
+    private void write(Path archive, String comment) throws IOException {
         ObjectNode index = JsonNodeFactory.instance.objectNode().put("origin", origin.toString());
         sources.forEach(source -> index.withArray("sources").add(source.toString()));
         links.forEach(link -> index.withArray("links").add(link.toString()));
         try (ZipOutputStream zip = new ZipOutputStream(new BufferedOutputStream(Files.newOutputStream(archive)))) {
+            zip.setComment(comment);
             zip.putNextEntry(entry(INDEX, ""));
             zip.write(Json.page(index));
             for (Path file : files) {

@@ -157,7 +157,7 @@ public final class ReceivedFiles {
             List<Path> files = originals(zip);
             boolean hasSameCode = true;
             for (Path file : files) {
-                hasSameCode &= (!sources.contains(file) && isInUse(file, archive)) || isSame(file, root);
+                hasSameCode &= (!sources.contains(file) && isInUse(file, zip)) || isSame(file, root);
             }
             if (!hasSameCode && !sources.isEmpty()) {
                 for (Path parent :
@@ -189,9 +189,9 @@ public final class ReceivedFiles {
                 .toList();
     }
 
-    /** A data file that was written after the archive came is no stale copy, but on shared storage, such as a log. */
-    private static boolean isInUse(Path original, Path archive) {
-        return original.toFile().lastModified() > archive.toFile().lastModified();
+    /** A data file that was written after it was packed is no stale copy, but on shared storage, such as a log. */
+    private static boolean isInUse(Path original, ZipFile archive) {
+        return original.toFile().lastModified() > Long.parseLong(archive.getComment());
     }
 
     private static boolean isSame(Path original, Path root) throws IOException {

@@ -98,6 +98,18 @@ class ReceivedFilesTest {
     }
 
     @Test
+    void anExecutorThatJoinsAfterTheLastWriteUsesTheSharedLog() throws IOException {
+        Path log = write("log.txt", "sent");
+        Path archive =
+                new FileBundle("log.txt", log, List.of(log)).writeNext(executor).orElseThrow();
+        long now = System.currentTimeMillis();
+        Files.setLastModifiedTime(write("log.txt", "appended"), FileTime.fromMillis(now + 60_000));
+        Files.setLastModifiedTime(archive, FileTime.fromMillis(now + 120_000));
+
+        assertThat(new ReceivedFiles(executor).locate("log.txt")).contains(log);
+    }
+
+    @Test
     void otherCodeAtTheDriversPathIsNotRunButItsNeighborsAreFound() throws IOException {
         Path code = write("reward.py", "sent");
         Path words = write("words.txt", "cat");
