@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.junit.jupiter.api.BeforeEach;
@@ -84,12 +85,27 @@ class OtherRunsRolloutsIT {
         String table = rollouts("a", chat("{\"role\":\"system\",\"content\":\"Brief\"},"), "note");
 
         shown("sft", "SELECT prompt, completion FROM %s", table);
-        assertThat(data.refusals()).singleElement().asString().contains("with prompt but without chat");
+        assertThat(data.refusals()).singleElement().asString().contains("selects prompt without chat");
         assertThat(shown("sft", "SELECT prompt, chat, completion FROM %s", table))
                 .contains("Brief");
         assertThat(data.refusals()).isEmpty();
         shown("sft", "SELECT prompt, '' AS chat, completion FROM %s", table);
         assertThat(data.refusals()).isEmpty();
+    }
+
+    @Test
+    void onlyTheSelectedRolloutsOfAMixedRunCount() throws IOException {
+        String system = chat("{\"role\":\"system\",\"content\":\"Brief\"},");
+        for (String phase : List.of("single", "agent")) {
+            boolean isSingle = phase.equals("single");
+            rollouts("a/phase=" + phase, isSingle ? NO_CHAT : system, isSingle ? "note" : "episode");
+        }
+        String sql = "WITH r AS (SELECT * FROM parquet.`%s`) SELECT prompt, completion FROM r WHERE phase = '%s'";
+
+        assertThat(shown("sft", sql, folder.resolve("a"), "single")).contains("4 to train on");
+        assertThat(data.refusals()).isEmpty();
+        shown("sft", sql, folder.resolve("a"), "agent");
+        assertThat(data.refusals()).hasSize(2);
     }
 
     @Test

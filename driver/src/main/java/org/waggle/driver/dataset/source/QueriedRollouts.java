@@ -13,7 +13,12 @@ import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.parser.ParseException;
+import org.apache.spark.sql.catalyst.plans.logical.Filter;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.execution.CommandExecutionMode;
+import org.apache.spark.sql.execution.SparkPlan;
 import org.apache.spark.sql.execution.datasources.HadoopFsRelation;
 import org.apache.spark.sql.execution.datasources.LogicalRelation;
 import org.apache.spark.sql.types.StringType;
@@ -35,6 +40,7 @@ import org.waggle.executor.prompt.task.Table;
  * @param stored all rows of the rollouts that it reads
  */
 public record QueriedRollouts(Table task, Dataset<Row> rows, Dataset<Row> stored) {
+    private static final String ANY_QUERY = "the query over rollouts";
     private static final String STOP_REASON = "stop_reason";
     private static final Set<String> COLUMNS =
             Set.of(RowTask.PROMPT, RowTask.CHAT, RowTask.COMPLETION, STOP_REASON, "trained", "extra");
@@ -69,6 +75,20 @@ public record QueriedRollouts(Table task, Dataset<Row> rows, Dataset<Row> stored
                 .orElse(origin);
     }
 
+    /** Returns the stop for a query that loses conversations, given what to call it. */
+    public static Warning withoutChat(String query) {
+        return WarningKind.QUERY_WITHOUT_CHAT.of(
+                "%s selects prompt without chat, so only the last user message of each conversation is trained on; select chat too, and add it to any GROUP BY and task.columns"
+                        .formatted(query));
+    }
+
+    /** Returns the stop for a query that imitates the last turns of episodes, given what to call it. */
+    public static Warning ofLastTurns(String query) {
+        return WarningKind.QUERY_WITHOUT_CHAT.of(
+                "%s gives only the last turn of each episode, so the policy would learn to answer without its earlier turns and tool calls; train on whole episodes with the method raft instead"
+                        .formatted(query));
+    }
+
     private static Optional<HadoopFsRelation> rollouts(LogicalPlan leaf) {
         return leaf instanceof LogicalRelation read
                         && read.relation() instanceof HadoopFsRelation files
@@ -80,9 +100,7 @@ public record QueriedRollouts(Table task, Dataset<Row> rows, Dataset<Row> stored
     private DataOrigin.Rows guarded(List<PhaseRecipe> phases) {
         List<Warning> warnings = new ArrayList<>();
         if (losesConversations()) {
-            warnings.add(
-                    WarningKind.QUERY_WITHOUT_CHAT.of(
-                            "the rollouts are read with prompt but without chat, so only the last user message of each conversation is trained on; select chat too, and add it to any GROUP BY and task.columns"));
+            warnings.add(withoutChat(ANY_QUERY));
         }
         Dataset<Row> kept = rows;
         // A phase of preferences may reject a completion that is not whole.
@@ -92,11 +110,8 @@ public record QueriedRollouts(Table task, Dataset<Row> rows, Dataset<Row> stored
             if (!sources.contains(RowTask.COMPLETION)) {
                 continue;
             }
-            if (!task.sql().contains(Query.KEEPS_LAST_TURNS)
-                    && !stored.where(HAS_TURNS).isEmpty()) {
-                warnings.add(
-                        WarningKind.QUERY_WITHOUT_CHAT.of(
-                                "the rollouts' completion is only the last turn of each episode, so the policy would learn to answer without its earlier turns and tool calls; train on whole episodes with the method raft instead"));
+            if (!task.sql().contains(Query.KEEPS_LAST_TURNS) && selectsAny(HAS_TURNS)) {
+                warnings.add(ofLastTurns(ANY_QUERY));
             }
             if (!task.sql().contains(Query.KEEPS_CUT) && !sources.contains(STOP_REASON)) {
                 kept = kept.join(cut(), imitated.orElseThrow().equalTo(col("waggle_cut")), "left_anti");
@@ -119,7 +134,32 @@ public record QueriedRollouts(Table task, Dataset<Row> rows, Dataset<Row> stored
                 && text(RowTask.PROMPT).map(this::sources).orElse(Set.of()).contains(RowTask.PROMPT)
                 && (!List.of(rows.columns()).contains(RowTask.CHAT)
                         || sources(col(RowTask.CHAT)).contains(RowTask.CHAT))
-                && !stored.where(HAS_CONVERSATION).isEmpty();
+                && selectsAny(HAS_CONVERSATION);
+    }
+
+    /** Returns whether the table still has a row if it is computed from only the rollouts that meet a condition. */
+    private boolean selectsAny(String condition) {
+        if (stored.where(condition).isEmpty()) {
+            return false;
+        }
+        Expression test = parsed(condition);
+        SparkPlan narrowed = rows.sparkSession()
+                .sessionState()
+                .executePlan(narrowed(rows.queryExecution().analyzed(), test), CommandExecutionMode.ALL())
+                .executedPlan();
+        return narrowed.executeTake(1).length > 0;
+    }
+
+    private Expression parsed(String condition) {
+        try {
+            return rows.sparkSession().sessionState().sqlParser().parseExpression(condition);
+        } catch (ParseException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static LogicalPlan narrowed(LogicalPlan plan, Expression test) {
+        return rollouts(plan).isPresent() ? new Filter(test, plan) : plan.mapChildren(child -> narrowed(child, test));
     }
 
     private Optional<Column> text(String role) {

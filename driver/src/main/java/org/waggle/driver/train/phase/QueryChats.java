@@ -14,7 +14,7 @@ import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Task;
 import org.waggle.common.warning.Warning;
-import org.waggle.common.warning.WarningKind;
+import org.waggle.driver.dataset.source.QueriedRollouts;
 import org.waggle.executor.prompt.image.ImageMessages;
 import org.waggle.executor.prompt.task.DerivedTask;
 import org.waggle.executor.prompt.task.Query;
@@ -40,21 +40,14 @@ public final class QueryChats {
     }
 
     private static Optional<Warning> warning(Recipe opened, PhaseRecipe phase, Query query) {
+        String name = "the query of phase " + phase.name();
         if (opened.hasEnvironment() && opened.episodes().maxTurns() > 1 && query.imitatesIn(phase)) {
-            return Optional.of(WarningKind.QUERY_WITHOUT_CHAT.of(
-                    "the query of phase %s gives only the last turn of each episode, so the policy would learn to answer without its earlier turns and tool calls; train on whole episodes with the method raft instead"
-                            .formatted(phase.name())));
+            return Optional.of(QueriedRollouts.ofLastTurns(name));
         }
         boolean losesChat = query.columns().containsKey(RowTask.PROMPT)
                 && !MAY_KEEP.matcher(query.sql()).find()
                 && hasConversations(opened);
-        return losesChat ? Optional.of(warning(phase)) : Optional.empty();
-    }
-
-    private static Warning warning(PhaseRecipe phase) {
-        return WarningKind.QUERY_WITHOUT_CHAT.of(
-                "the query of phase %s selects prompt without chat, so only the last user message of each conversation is trained on; select chat too, and add it to GROUP BY"
-                        .formatted(phase.name()));
+        return losesChat ? Optional.of(QueriedRollouts.withoutChat(name)) : Optional.empty();
     }
 
     /** A single user message says no more than the column {@code prompt}. */
