@@ -83,8 +83,8 @@ class ContinuedModelIT {
         assertThat(shown).contains("Return JSON.", "Extract: A table for");
         assertThat(List.of(second, export))
                 .map(ContinuedModelIT::format)
-                .containsOnly(
-                        new TrainedFormat(PROMPTS, COLUMNS, "", Optional.of(new CompletionLimits(256, STOP, false))));
+                .containsOnly(new TrainedFormat(
+                        PROMPTS, COLUMNS, Map.of(), "", Optional.of(new CompletionLimits(256, STOP, false))));
     }
 
     @Test

@@ -20,13 +20,14 @@ import org.waggle.common.recipe.resolve.TrainedFormat;
 import org.waggle.common.recipe.yaml.RecipeWriter;
 import org.waggle.driver.recipe.ShippedRecipe;
 import org.waggle.executor.OfflineContext;
+import org.waggle.executor.prompt.task.RowTask;
 
 /** A recipe takes what it leaves unstated from the way its model was trained. */
 class InheritedFormatTest {
     private static final String RECIPE = "models: {policy: models/trained}\ntask: sums.jsonl\nrewards: math\n";
     private static final Chat CHAT = new Chat("Be: \"brief\".", Map.of("enable_thinking", "false"), ToolFormat.HERMES);
     private static final CompletionLimits LIMITS = new CompletionLimits(900, List.of("END"), false);
-    private static final TrainedFormat TRAINED = new TrainedFormat(CHAT, Map.of(), "", Optional.of(LIMITS));
+    private static final TrainedFormat TRAINED = new TrainedFormat(CHAT, Map.of(), Map.of(), "", Optional.of(LIMITS));
     private static final TrainedFormat PLAIN = new TrainedFormat(new Plain());
     private static final TrainedFormat PUBLISHED = ShippedRecipe.SMOLLM2.format();
 
@@ -139,7 +140,7 @@ class InheritedFormatTest {
     void theLimitsOfEpisodesDoNotApplyToSingleTurns() {
         CompletionLimits ofEpisodes = new CompletionLimits(2000, List.of("END"), true);
 
-        assertThat(sampled(read(new TrainedFormat(CHAT, Map.of(), "", Optional.of(ofEpisodes))), 0))
+        assertThat(sampled(read(new TrainedFormat(CHAT, Map.of(), Map.of(), "", Optional.of(ofEpisodes))), 0))
                 .isEqualTo(new CompletionLimits(512, List.of(), false));
     }
 
@@ -158,7 +159,11 @@ class InheritedFormatTest {
         String yaml = new RecipeWriter(ShippedRecipe.REGISTRY).write(stored);
         BegunRun run = new BegunRun("stored", yaml, Optional.of(RECIPE), false, note -> {});
 
-        for (TrainedFormat format : List.of(TRAINED, PLAIN)) {
+        Map<String, String> extract = Map.of("answer", "So (.+)");
+        TrainedFormat extracting = new TrainedFormat(CHAT, Map.of("answer", "answer"), extract, "", Optional.empty());
+
+        assertThat(((RowTask) read(extracting).task()).extract()).isEqualTo(extract);
+        for (TrainedFormat format : List.of(TRAINED, PLAIN, extracting)) {
             assertThat(reader(format).continuing(Optional.of(run)).read("my.yaml", RECIPE, List.of()))
                     .isEqualTo(stored);
         }

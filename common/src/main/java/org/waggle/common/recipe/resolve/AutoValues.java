@@ -40,7 +40,7 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
             case WEIGHTS -> Optional.of(weights(key));
             case TRAINED_WEIGHTS -> trainedWeights().or(() -> Optional.of(weights(key)));
             case FORMAT -> path(key).map(path -> plain(dataContext().format(path), key));
-            case COLUMNS -> columns(key).map(roles -> LabelChoices.withLabel(roles, key.record()));
+            case COLUMNS -> columns(key).map(new LabelChoices(this, key)::completed);
             case LABEL_TYPE -> Optional.of(text(new LabelChoices(this, key).type(), key));
             case LABEL_MAPS -> Optional.of(texts(new LabelChoices(this, key).maps(), key));
             case HELD_OUT -> Optional.of(heldOut(key));

@@ -27,7 +27,11 @@ record InheritedFormat(AutoValues recipe) {
                 .filter(any -> model.equals(recipe.model(recipe.lastPhase())))
                 .map(other -> other.columns().isEmpty() && own.isPresent()
                         ? new TrainedFormat(
-                                other.prompts(), own.get().columns(), own.get().labelType(), other.limits())
+                                other.prompts(),
+                                own.get().columns(),
+                                own.get().extract(),
+                                own.get().labelType(),
+                                other.limits())
                         : other)
                 .or(() -> own);
     }

@@ -27,7 +27,7 @@ record KeptValues(BegunRun run, Optional<YamlNode> stored, Optional<YamlNode> gi
     private static final Pattern OF_EACH_RUN = Pattern.compile("seed|engine|trackers|(.*\\.)?task\\.(format|columns)");
 
     /** The names in these maps come from the model or the data, so an automatic one is kept or replaced as a whole. */
-    private static final Pattern OF_NAMES = Pattern.compile(".*\\.(prompts\\.variables|columns)");
+    private static final Pattern OF_NAMES = Pattern.compile(".*\\.(prompts\\.variables|columns|extract)");
 
     private static final Pattern NUMBER = Pattern.compile("-?\\d+(\\.\\d+)?([eE][-+]?\\d{1,3})?");
 

@@ -85,6 +85,34 @@ record LabelChoices(AutoValues recipe, Undecided key) {
         return columns;
     }
 
+    /**
+     * Returns inferred columns with the label, and gives the task the model's expressions for those that keep their
+     * roles. A column in which no value matches holds the extracted parts already, and TRL extracts nothing.
+     */
+    YamlNode completed(YamlNode inferred) {
+        Map<String, String> columns = StoredPrompts.columns(Optional.of(withLabel(inferred, key.record())));
+        if (key.record().values().get("extract") instanceof YamlNode.Mapping extract
+                && !extract.origin().isStated()
+                && stated("preprocessing.type").equals("standard")) {
+            Map<String, YamlNode> kept = new TreeMap<>();
+            trained()
+                    .ifPresent(format -> format.extract().forEach((role, expression) -> {
+                        String column = columns.get(role);
+                        if (column != null
+                                && column.equalsIgnoreCase(format.columns().get(role))
+                                && recipe.context().matchesAny(data(column), expression)) {
+                            kept.put(role, new YamlNode.Scalar(expression, true, extract.place()));
+                        }
+                    }));
+            key.record().values().put("extract", new YamlNode.Mapping(kept, extract.place()));
+        }
+        return inferred;
+    }
+
+    private ResolutionContext.LabelData data(String column) {
+        return new ResolutionContext.LabelData(stated("path"), stated("format"), stated("name"), stated("sql"), column);
+    }
+
     /** As in Spark SQL, backticks may quote the name. */
     private static String statedLabel(YamlNode task) {
         return YamlPath.text(task, "label-col").replace("`", "");
@@ -100,9 +128,7 @@ record LabelChoices(AutoValues recipe, Undecided key) {
             boolean hasReplies = columns.containsKey(ANSWER) || hasPhase("sft");
             return hasReplies ? "" : trained;
         }
-        ResolutionContext.LabelData data = new ResolutionContext.LabelData(
-                stated("path"), stated("format"), stated("name"), stated("sql"), label.get());
-        return recipe.context().labelType(data, trained);
+        return recipe.context().labelType(data(label.get()), trained);
     }
 
     /** Returns the maps in the label of the run's task. The key may be anywhere in the recipe. */

@@ -101,6 +101,11 @@ public interface ResolutionContext {
      */
     String labelType(LabelData labels, String trained);
 
+    /** Returns whether a regular expression of {@code task.extract} matches any value of a column. */
+    default boolean matchesAny(LabelData values, String expression) {
+        return true;
+    }
+
     /** Returns the dotted paths of the maps in such a type; that of the whole label is a dot. */
     List<String> mapsIn(String labelType);
 

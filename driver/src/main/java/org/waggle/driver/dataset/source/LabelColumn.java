@@ -16,8 +16,10 @@ import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
+import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.resolve.ResolutionContext.LabelData;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.format.InferenceRows;
 import org.waggle.driver.dataset.label.JsonTypes;
 import org.waggle.driver.dataset.label.LabelType;
 import org.waggle.driver.dataset.reader.JsonColumns;
@@ -66,6 +68,29 @@ public record LabelColumn(String path, @Nullable LabelType trained) implements S
                 .map(rows -> session.apply(rows.path(), spark -> column.type(spark, storage, rows))
                         .ddl())
                 .orElse("");
+    }
+
+    /** Returns whether an expression of {@code task.extract} matches any value, and reads no further than that. */
+    public static boolean matchesAny(
+            LabelData values,
+            String expression,
+            Storage storage,
+            BiFunction<String, Function<SparkSession, Boolean>, Boolean> session) {
+        InferenceRows reader = new InferenceRows(
+                values.column(), Map.of(), Map.of(RowTask.PROMPT, expression), true, new PromptRecipe.Plain());
+        return rowsOf(values)
+                .map(data -> session.apply(data.path(), spark -> {
+                    DataOrigin origin = new DataOrigins(spark, storage).all(data);
+                    Source source = Source.open(spark, data, origin, Source.Selection.WITH_ROLE);
+                    RowDecoder decoder = source.decoder();
+                    return !source.rows()
+                            .javaRDD()
+                            .filter(row -> decoder.tryDecode(row)
+                                    .filter(json -> reader.matches(json, RowTask.PROMPT))
+                                    .isPresent())
+                            .isEmpty();
+                }))
+                .orElse(false);
     }
 
     private static Optional<RowTask> rowsOf(LabelData labels) {

@@ -80,11 +80,7 @@ public final class RunResolutionContext implements ResolutionContext {
     private Optional<TrainedFormat> evaluated = Optional.empty();
     private Map<String, CompletionLimits> ofData = Map.of();
 
-    /**
-     * Creates an instance that knows the cluster only from its settings.
-     *
-     * @param settings the configuration that the Spark session will have
-     */
+    /** Creates an instance that knows the cluster only from the settings that the Spark session will have. */
     public RunResolutionContext(Storage storage, SparkConf settings) {
         this(storage, settings, () -> 0);
     }
@@ -328,6 +324,11 @@ public final class RunResolutionContext implements ResolutionContext {
     }
 
     @Override
+    public boolean matchesAny(LabelData values, String expression) {
+        return LabelColumn.matchesAny(values, expression, storage, this::scanning);
+    }
+
+    @Override
     public List<String> mapsIn(String labelType) {
         return LabelType.parse(labelType).maps();
     }
@@ -356,12 +357,9 @@ public final class RunResolutionContext implements ResolutionContext {
     public Map<String, String> columnsOfTable(String name, String sql) {
         String path = Table.shown(name);
         String query = Table.query(name, sql);
-        return cached(
-                query,
-                () -> scanning(
-                        path,
-                        session -> TableSchemaInference.columns(
-                                TableSchemaInference.rows(session, path, query), path, reader())));
+        Function<SparkSession, Map<String, String>> infer =
+                spark -> TableSchemaInference.columns(TableSchemaInference.rows(spark, path, query), path, reader());
+        return cached(query, () -> scanning(path, infer));
     }
 
     @Override

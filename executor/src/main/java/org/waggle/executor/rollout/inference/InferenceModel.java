@@ -102,7 +102,7 @@ public record InferenceModel(
 
     /** Returns how the model was prompted in training, with any overrides. */
     public TrainedFormat format() {
-        return new TrainedFormat(spec().prompts(), columns, labelType, Optional.ofNullable(limits));
+        return new TrainedFormat(spec().prompts(), columns, extract, labelType, Optional.ofNullable(limits));
     }
 
     /** Returns the limits of training for single turns; empty if they are unknown, or were those of episodes. */

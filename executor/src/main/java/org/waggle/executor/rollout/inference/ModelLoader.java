@@ -95,7 +95,11 @@ public record ModelLoader(Storage storage) {
     public TrainedFormat format(Path folder, ModelSpec model) {
         SavedSettings saved = new SavedSettings(storage, folder);
         return new TrainedFormat(
-                saved.prompts(model), saved.columns(), saved.labelType(), new SavedLimits(storage, folder).read());
+                saved.prompts(model),
+                saved.columns(),
+                saved.extract(),
+                saved.labelType(),
+                new SavedLimits(storage, folder).read());
     }
 
     /** Reads a model for a recipe's evaluators, with that recipe's prompt settings and image sizes. */
