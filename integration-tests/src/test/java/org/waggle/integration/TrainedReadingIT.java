@@ -8,14 +8,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.apache.spark.SparkContext;
+import org.apache.spark.api.java.function.FilterFunction;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
+import org.apache.spark.util.LongAccumulator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.recipe.resolve.StoredPrompts;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.run.resolve.RunResolutionContext;
+import org.waggle.driver.train.phase.PhasePlugin;
 import org.waggle.executor.model.SavedSettings;
+import org.waggle.executor.prompt.task.RowTask;
 import org.waggle.ml.PolicyEvaluation;
 import org.waggle.ml.PolicyModel;
 import org.waggle.ml.RewardEvaluator;
@@ -155,6 +163,63 @@ class TrainedReadingIT {
                 .containsExactly(expected);
         assertThat(new RewardEvaluator().setReward(reward).evaluate(model.transform(table.limit(1))))
                 .isEqualTo(7);
+    }
+
+    @Test
+    void anEvaluatorSkipsUnmatchedRowsAndComputesEachRowOnce() throws IOException {
+        PolicyModel model = trainedOn(Map.of("prompt", "question", "answer", "answer"), Map.of("answer", "#### (.+)"));
+        Dataset<Row> completed =
+                model.transform(table("('a', 'None'), ('b', '#### 7'), ('c', '#### 9') AS rows(question, answer)"));
+        LongAccumulator computed = SharedSpark.session().sparkContext().longAccumulator();
+        Dataset<Row> counted = completed.filter((FilterFunction<Row>) row -> {
+            computed.add(1);
+            return true;
+        });
+
+        assertThat(new RewardEvaluator().setReward(reward("answer")).evaluate(counted))
+                .isEqualTo(8);
+        assertThat(computed.sum()).isEqualTo(3);
+    }
+
+    @Test
+    void imagesAreLoadedOnlyForARewardThatMaySeeThem() throws IOException {
+        String gone = folder.resolve("gone.png").toString();
+        String parts = "array(named_struct('role', 'user', 'content', array(map('type', 'image', 'image', '%s'),"
+                + " map('type', 'text', 'text', 'Hi'))))";
+        Dataset<Row> listed =
+                table("('Hi', '%s', '7', '7') AS rows(question, image, answer, prediction)".formatted(gone));
+        Dataset<Row> inParts =
+                table("(%s, '7', '7') AS rows(prompt, answer, prediction)".formatted(parts.formatted(gone)));
+        RewardEvaluator function = new RewardEvaluator().setReward(reward("1"));
+
+        for (Dataset<Row> table : List.of(listed, inParts)) {
+            assertThat(new RewardEvaluator().setReward("exact-match").evaluate(table))
+                    .isEqualTo(1);
+            assertThatThrownBy(() -> function.evaluate(table)).hasMessageContaining("gone.png");
+        }
+    }
+
+    @Test
+    void aLaterRunInheritsTheExpressionsThatMatchItsColumns() throws IOException {
+        trainedOn(Map.of("prompt", "question", "answer", "answer"), Map.of("answer", "So (.+)"));
+
+        assertThat(inherited("question,answer\nOne,So 1\n", "")).isEqualTo(Map.of("answer", "So (.+)"));
+        assertThat(inherited("question,answer\nOne,So 1\n", "extract: {}")).isEmpty();
+        assertThat(inherited("question,answer\nOne,1\n", "")).isEmpty();
+        assertThat(inherited("question,solution\nOne,So 1\n", "")).isEmpty();
+    }
+
+    private Map<String, String> inherited(String csv, String keys) throws IOException {
+        Path data = Files.writeString(Files.createTempFile(folder, "rows", ".csv"), csv);
+        SparkContext spark = SharedSpark.session().sparkContext();
+        RunResolutionContext context =
+                new RunResolutionContext(new Storage(spark.hadoopConfiguration()), spark.getConf());
+        String yaml =
+                "{models: '%s', task: {path: '%s', %s}, rewards: math}".formatted(folder.resolve("model"), data, keys);
+        return ((RowTask) new RecipeReader(PhasePlugin.components(), context)
+                        .read("my.yaml", yaml, List.of())
+                        .task())
+                .extract();
     }
 
     @Test

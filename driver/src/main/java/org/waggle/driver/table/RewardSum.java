@@ -34,6 +34,7 @@ record RewardSum(BigDecimal total, long rows, String failure) implements Seriali
         try {
             for (Iterator<List<Row>> batches = Iterators.partition(rows, RowRewards.BATCH); batches.hasNext(); ) {
                 List<RowRewards.Reply> replies = batches.next().stream()
+                        .filter(row -> !scorer.isUnmatched(row.getStruct(0)))
                         .map(row -> reply(row, scorer, output))
                         .toList();
                 sum = scorer.scored(replies, writer).stream().map(RewardSum::of).reduce(sum, RewardSum::plus);

@@ -110,8 +110,8 @@ record RowReading(Map<String, String> roles, Map<String, String> extract, boolea
         return new InferenceRows(TableRoles.ownPrompt(roles), parts, new TreeMap<>(extract), hasTemplate, prefills);
     }
 
-    /** Returns a decoder that also loads the images of a table's rows, if they are read. */
-    RowDecoder withImages(RowDecoder decoder, Dataset<Row> table) {
+    /** Returns a decoder that also reads the images of a table's rows, if any are read, or only their placeholders. */
+    RowDecoder withImages(RowDecoder decoder, Dataset<Row> table, boolean loadsFiles) {
         if (!readsImages) {
             return decoder;
         }
@@ -121,6 +121,8 @@ record RowReading(Map<String, String> roles, Map<String, String> extract, boolea
         return new ImageRows(
                 decoder,
                 columns,
-                MediaReferences.ofTable(HadoopSettings.storage(table.sparkSession()), table.schema()));
+                loadsFiles
+                        ? MediaReferences.ofTable(HadoopSettings.storage(table.sparkSession()), table.schema())
+                        : null);
     }
 }

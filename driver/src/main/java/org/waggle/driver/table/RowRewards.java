@@ -127,7 +127,7 @@ record RowRewards(
         ScoreWorker worker = ScoreWorker.of(
                 new RewardRecipe(rewards.bound(), composer), REWARD_SECONDS, FailedReward.STOP, new Seed(0));
         RowRewards scorer = new RowRewards(
-                reading.withImages(decoder, table),
+                reading.withImages(decoder, table, rewards.maySeeImages()),
                 prompts(reading, table.select(values), decoder),
                 required,
                 new ScoreWorker(worker.channels().forPolicies(asked), worker.composer()),
@@ -149,6 +149,12 @@ record RowRewards(
                                 .isPresent())
                         .isEmpty());
         return new InferenceRows(all.prompt(), all.parts(), matched, all.hasTemplate(), all.prefills());
+    }
+
+    /** Returns whether a row has a value that does not match its expression, so that training cannot use it. */
+    boolean isUnmatched(Row values) {
+        return !prompts.extract().isEmpty()
+                && decoder.tryDecode(values).filter(prompts::isUnmatched).isPresent();
     }
 
     /**

@@ -159,7 +159,7 @@ record TableInputs(
                 .map(label ->
                         LabelTexts.of(source.decoder(), table.schema(), label, LabelType.parse(model.labelType())))
                 .orElse(source.decoder());
-        RowDecoder decoder = reading().withImages(texts, rows);
+        RowDecoder decoder = reading().withImages(texts, rows, true);
         return new Encoded(rows.select(col("*"), struct(source.columns().toArray(Column[]::new))), decoder);
     }
 

@@ -5,6 +5,7 @@ import static org.apache.spark.sql.functions.lit;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.broadcast.Broadcast;
 import org.apache.spark.sql.Column;
@@ -12,6 +13,7 @@ import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.types.StringType;
 import org.apache.spark.sql.types.StructField;
+import org.apache.spark.storage.StorageLevel;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Components;
@@ -38,7 +40,7 @@ public record TableRewards(String reward, String prediction, String input, Strin
     private static final String USUAL_LABEL = "label";
 
     /**
-     * Returns the mean over all rows, which does not depend on their order or partitions.
+     * Returns the mean over the rows that match {@code task.extract}. It does not depend on their order or partitions.
      *
      * @throws RunException if the table is empty, a column is missing, or any row cannot be scored
      */
@@ -47,7 +49,20 @@ public record TableRewards(String reward, String prediction, String input, Strin
             JavaSparkContext spark =
                     JavaSparkContext.fromSparkContext(table.sparkSession().sparkContext());
             RewardRecipe recipe = read(spark);
-            return mean(table, TextRewards.of(spark, recipe), recipe.composer());
+            TextRewards rewards = TextRewards.of(spark, recipe);
+            TableColumns columns = TableColumns.of(table);
+            if (RowReading.of(TypedPredictions.texts(columns, output(columns)))
+                    .extract()
+                    .isEmpty()) {
+                return mean(table, rewards, recipe.composer());
+            }
+            // Each expression takes a look at the rows, which must not generate them again.
+            JavaRDD<Row> kept = Transfers.persistAny(table.javaRDD(), StorageLevel.MEMORY_AND_DISK());
+            try {
+                return mean(table.sparkSession().createDataFrame(kept, table.schema()), rewards, recipe.composer());
+            } finally {
+                Transfers.unpersist(kept, false);
+            }
         });
     }
 

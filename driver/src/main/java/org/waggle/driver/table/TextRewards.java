@@ -36,7 +36,10 @@ import org.waggle.executor.score.composer.WeightedSum;
 import org.waggle.executor.score.reward.Finished;
 import org.waggle.executor.score.reward.JsonMatch;
 import org.waggle.executor.score.reward.external.FunctionReward;
+import org.waggle.executor.score.reward.external.HttpReward;
+import org.waggle.executor.score.reward.external.JavaReward;
 import org.waggle.executor.score.reward.external.TrainerState;
+import org.waggle.executor.score.reward.judge.JudgeReward;
 
 /**
  * Rewards that are ready to score texts on the executors.
@@ -119,6 +122,18 @@ record TextRewards(SortedMap<String, Reward> declared, SortedMap<String, Reward>
     private static Reward withCode(FunctionReward function, Map<String, PythonCode> stored) {
         PythonCode code = stored.get(function.file());
         return code == null ? function.withCode() : function.bind(WorkerProgram.of(function, code), TrainerState.NONE);
+    }
+
+    /** Returns whether a reward may look at a prompt's images. Only Waggle's own rules are known not to. */
+    boolean maySeeImages() {
+        return Components.all(declared, Reward.class).stream()
+                .anyMatch(reward -> reward instanceof JudgeReward judge
+                        ? judge.showsImages()
+                        : reward.kind().isLearned()
+                                || reward instanceof FunctionReward
+                                || reward instanceof HttpReward
+                                || reward instanceof JavaReward
+                                || !reward.getClass().getName().startsWith("org.waggle."));
     }
 
     /** Adds the rewards whose names are new. */

@@ -201,6 +201,18 @@ public record InferenceRows(
         }
     }
 
+    /** Returns whether {@link #requireMatches} rejects a row that has its prompt. */
+    public boolean isUnmatched(JsonNode row) {
+        boolean hasPrompt = false;
+        try {
+            hasPrompt = !value(row).isNull();
+            requireMatches(row);
+            return false;
+        } catch (BadRow e) {
+            return hasPrompt;
+        }
+    }
+
     /** Rejects a row with a value that does not match its expression, as training does. */
     public void requireMatches(JsonNode row) throws BadRow {
         for (String role : extract.keySet()) {

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.storage.CellJson;
 import org.waggle.common.storage.Json;
@@ -39,13 +40,13 @@ final class ImageExtraction {
     private static final List<String> PAYLOADS = List.of(ImageMessages.IMAGE, "image_url", "url", "path", "base64");
 
     private final ObjectNode row;
-    private final MediaReferences references;
+    private final @Nullable MediaReferences references;
     private final String file;
     private final ObjectNode found = JsonNodeFactory.instance.objectNode();
     private int bytes;
 
     /** Takes a row that it may change, and the URI of its file, which is empty for a table. */
-    ImageExtraction(ObjectNode row, MediaReferences references, String file) {
+    ImageExtraction(ObjectNode row, @Nullable MediaReferences references, String file) {
         this.row = row;
         this.references = references;
         this.file = file;
@@ -59,7 +60,7 @@ final class ImageExtraction {
         for (String column : conversations(columns)) {
             readParts(column);
         }
-        return found.isEmpty() ? row : row.set(RowImages.COLUMN, found);
+        return found.isEmpty() || references == null ? row : row.set(RowImages.COLUMN, found);
     }
 
     private List<String> conversations(Map<String, String> columns) throws BadRow {
@@ -145,6 +146,9 @@ final class ImageExtraction {
     }
 
     private String read(JsonNode value, String column) throws BadRow {
+        if (references == null) {
+            return ImageFile.REFERENCE;
+        }
         ImageFile image;
         try {
             image = new ImageFile(references.bytes(value, file, MAX_BYTES - bytes + 1));

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.spark.sql.Row;
+import org.jspecify.annotations.Nullable;
 import org.waggle.driver.dataset.reader.RowColumns;
 import org.waggle.driver.dataset.reader.RowDecoder;
 import org.waggle.driver.dataset.schema.BadRow;
@@ -16,10 +17,12 @@ import org.waggle.driver.dataset.source.MediaReferences;
  *
  * @param decoder reads the columns
  * @param columns the column of each role
- * @param references reads the files
+ * @param references reads the files; null to leave a placeholder for each, if nothing will look at them
  */
-public record ImageRows(RowDecoder decoder, Map<String, String> columns, MediaReferences references)
-        implements RowDecoder.Wrapper {
+public record ImageRows(
+        RowDecoder decoder,
+        Map<String, String> columns,
+        @Nullable MediaReferences references) implements RowDecoder.Wrapper {
     public ImageRows {
         columns = new TreeMap<>(columns);
     }
