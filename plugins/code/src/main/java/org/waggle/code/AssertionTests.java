@@ -1,6 +1,7 @@
 package org.waggle.code;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -26,8 +27,12 @@ record AssertionTests(Prelude prelude, Assertions assertions, Definitions defini
                 "\n", CodeRow.text(row.first("test_imports")), CodeRow.text(row.first("test_setup_code")), tests);
         String entryPoint = row.first("entry_point").asText().strip();
         Prelude prelude = new Prelude(row.first(CodeRow.SETUP).asText(), starter(row, entryPoint));
-        Definitions definitions =
-                new Definitions(Set.copyOf(words(entryPoint.isEmpty() ? source : entryPoint)), prelude.starter());
+        // A reply may add tests of its own under the same names, so what the tests define is not tested.
+        Set<String> tested = new HashSet<>(words(entryPoint.isEmpty() ? source : entryPoint));
+        if (entryPoint.isEmpty()) {
+            Definitions.names(source).forEach(tested::remove);
+        }
+        Definitions definitions = new Definitions(Set.copyOf(tested), prelude.starter());
         String reference = row.references().stream().findFirst().orElse("");
         List<JsonNode> inputs = furtherInputs(row);
         if (!inputs.isEmpty() && (reference.isEmpty() || entryPoint.isEmpty())) {

@@ -3,6 +3,7 @@ package org.waggle.code;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Finds the program of a reply whose functions or classes are tested.
@@ -25,10 +26,12 @@ record Definitions(Set<String> tested, String starter) {
 
     /** Returns whether some code has a top-level function or class with a wanted name. */
     static boolean defines(String code, Predicate<String> isWanted) {
-        return DEFINITION
-                .matcher(Reply.dedent(code))
-                .results()
-                .anyMatch(definition -> isWanted.test(definition.group(1)));
+        return names(code).anyMatch(isWanted);
+    }
+
+    /** Returns the names of the top-level functions and classes. */
+    static Stream<String> names(String code) {
+        return DEFINITION.matcher(Reply.dedent(code)).results().map(definition -> definition.group(1));
     }
 
     private boolean continuesStarter(String code) {

@@ -58,6 +58,16 @@ class ReplyTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"def test_add():\n    %s\n", "class TestAdd:\n    def test_one(self):\n        %s\n"})
+    void aTestThatIsNamedLikeOneOfTheRowIsNotTheProgram(String template) {
+        String test = "from solution import add\n" + template.formatted("assert add(1, 2) == 3");
+        Tests tests = Tests.of(new CodeRow(Programs.problem("test", test), CodeReward.Grading.BENCHMARK));
+        Reply reply = new Reply(FENCES.get(0).apply(ADD) + FENCES.get(0).apply(test));
+
+        assertThat(tests.program(reply).strip()).isEqualTo(ADD.strip());
+    }
+
     @Test
     void theHelpersOfEarlierBlocksAreAdded() {
         String one = "def one():\n    return 1\n";
