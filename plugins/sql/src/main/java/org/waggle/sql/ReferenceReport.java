@@ -1,10 +1,14 @@
 package org.waggle.sql;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -90,30 +94,40 @@ final class ReferenceReport {
     }
 
     /**
-     * Returns a query of each shape, beginning with those that bring a new function or operator. Spark takes a name in
-     * double quotes for a string, so a query that has one and runs in DuckDB was not written for Spark.
+     * Returns every query that brings a new function or operator, and then those with the least used ones, up to the
+     * limit. Spark takes a name in double quotes for a string, so a query that has one and runs in DuckDB was not
+     * written for Spark.
      */
     private static List<String> varied(Stream<Problem> problems) {
         Set<String> shapes = new HashSet<>();
-        Set<String> words = new HashSet<>();
-        List<String> novel = new ArrayList<>();
-        List<String> others = new ArrayList<>();
-        problems.map(problem -> FinalQuery.ofReference(problem.answer())).forEach(sql -> {
-            String shape = shape(sql);
-            if (!shape.isEmpty() && !shape.contains("\"") && shapes.add(shape)) {
-                (words.addAll(List.of(shape.split(" ", -1))) ? novel : others).add(sql);
-            }
-        });
-        return Stream.concat(novel.stream(), others.stream())
-                .limit(MAX_SPARK_QUERIES)
+        Map<String, Integer> uses = new HashMap<>();
+        SortedMap<Integer, List<String>> byFewestUses = new TreeMap<>();
+        problems.map(problem -> FinalQuery.ofReference(problem.answer()))
+                .forEach(sql -> tokenized(sql)
+                        .filter(text ->
+                                !text.shape().isEmpty() && !text.shape().contains("\"") && shapes.add(text.shape()))
+                        .ifPresent(text -> {
+                            int fewest = Integer.MAX_VALUE;
+                            for (String operation : text.operations()) {
+                                fewest = Math.min(fewest, uses.merge(operation, 1, Integer::sum));
+                            }
+                            byFewestUses
+                                    .computeIfAbsent(fewest, any -> new ArrayList<>())
+                                    .add(sql);
+                        }));
+        return byFewestUses.values().stream()
+                .flatMap(List::stream)
+                .limit(Math.max(
+                        MAX_SPARK_QUERIES,
+                        byFewestUses.getOrDefault(1, List.of()).size()))
                 .toList();
     }
 
-    private static String shape(String sql) {
+    private static Optional<SqlText> tokenized(String sql) {
         try {
-            return SqlText.of(sql).shape();
+            return Optional.of(SqlText.of(sql));
         } catch (QueryException tooLong) {
-            return "";
+            return Optional.empty();
         }
     }
 

@@ -13,6 +13,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.waggle.common.data.Problem;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Environment;
@@ -54,6 +56,17 @@ class AgreementTest {
                     });
                 })
                 .doesNotThrowAnyException();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"sign(id)", "id % 2", "CAST(id AS double)", "id IS NULL"})
+    void newAliasesDoNotCrowdOutAFunctionOrOperator(String term) {
+        Stream<String> usual =
+                IntStream.range(1, 120).mapToObj("SELECT CAST(id AS int) AS a%d FROM orders WHERE id < 3"::formatted);
+        String rare = "SELECT %s FROM orders".formatted(term);
+
+        assertThatThrownBy(() -> check(Stream.concat(usual, Stream.of(rare)), any -> TWO_AND_ONE))
+                .hasMessageContaining(rare + " (on Spark, 2 rows instead of 4)");
     }
 
     @Test

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** The tokens of a statement in any dialect, in lower case, without comments, and with {@code ?} for literals. */
 public final class SqlText {
@@ -22,6 +23,11 @@ public final class SqlText {
 
     private static final Set<String> WRITING = Set.of("insert", "update", "delete", "merge", "into");
     private static final Set<String> AFTER_ORDER = Set.of("limit", "offset", "fetch", "for", ";");
+
+    /** The signs and keywords that compute, filter, combine or order values. */
+    private static final Pattern OPERATOR = Pattern.compile("\\p{Punct}|all|and|anti|any|between|case|collate|cube"
+            + "|current_\\w+|desc|distinct|div|escape|except|full|group|having|ilike|intersect|interval|is|join|lateral"
+            + "|left|like|limit|natural|not|nulls|offset|or|order|range|regexp|right|rlike|rollup|rows|semi|union");
 
     private final String sql;
     private final List<Token> tokens = new ArrayList<>();
@@ -66,6 +72,27 @@ public final class SqlText {
     /** Returns a text that is equal for statements that differ only in literals, case and spacing. */
     public String shape() {
         return tokens.stream().map(Token::text).collect(Collectors.joining(" "));
+    }
+
+    /** Returns the functions and operators, without the names of tables, columns and aliases. */
+    public Set<String> operations() {
+        return IntStream.range(0, tokens.size())
+                .filter(this::isOperation)
+                .mapToObj(this::text)
+                .collect(Collectors.toSet());
+    }
+
+    /** The type of a cast and the field of an extraction count, since each is a function of its own. */
+    private boolean isOperation(int index) {
+        return OPERATOR.matcher(text(index)).matches()
+                || text(index + 1).equals("(")
+                || (text(index - 1).equals("as") && text(index + 1).equals(")"))
+                || (text(index - 2) + text(index - 1)).equals("::")
+                || text(index - 2).equals("extract");
+    }
+
+    private String text(int index) {
+        return index < 0 || index >= tokens.size() ? "" : tokens.get(index).text();
     }
 
     /** Returns whether a lower-case word occurs outside quotes and comments. */
