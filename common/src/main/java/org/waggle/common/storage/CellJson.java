@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.util.Optional;
 
 /** Reads the lists and objects that a table's cell holds as text. */
 public final class CellJson {
@@ -23,10 +24,14 @@ public final class CellJson {
         if (!text.startsWith("[") && !text.startsWith("{")) {
             return value;
         }
+        return read(text).or(() -> read(PythonRepr.asJson(text))).orElse(value);
+    }
+
+    private static Optional<JsonNode> read(String text) {
         try {
-            return JSON.readTree(PythonRepr.asJson(text));
+            return Optional.of(JSON.readTree(text));
         } catch (JsonProcessingException e) {
-            return value;
+            return Optional.empty();
         }
     }
 }

@@ -25,7 +25,15 @@ class AcceptedAnswersTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"[\"12\",\"15\"]", " ['12', ' 15', '']", "{\"target\":[\"12\",\"15\"]}"})
+    @ValueSource(
+            strings = {
+                "[\"12\",\"15\"]",
+                " ['12', ' 15', '']",
+                "{\"target\":[\"12\",\"15\"]}",
+                "['12'\n '15']",
+                "['12', None, '15']",
+                "{'target': array(['12', '15'], dtype=object)}"
+            })
     void everyVerifierAcceptsAnyListedAnswer(String answer) {
         for (Reward reward : List.of(
                 new ExactMatch(true, UnfinishedReasoning.ZERO, false),
@@ -47,7 +55,7 @@ class AcceptedAnswersTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"[1, 2]", "[0, 1)", "[]", "[\"a\", 1]", "[[\"a\"]]", "[\"a\"] or b"})
+    @ValueSource(strings = {"[1, 2]", "[1 2]", "[None]", "[0, 1)", "[]", "[\"a\", 1]", "[[\"a\"]]", "[\"a\"] or b"})
     void otherBracketsAreOneAnswer(String answer) {
         assertThat(AcceptedAnswers.of(answer)).containsExactly(answer);
     }

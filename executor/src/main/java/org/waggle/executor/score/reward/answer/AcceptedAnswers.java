@@ -1,12 +1,10 @@
 package org.waggle.executor.score.reward.answer;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.json.JsonReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.TextNode;
 import java.util.List;
+import org.waggle.common.storage.CellJson;
 import org.waggle.common.storage.Json;
 
 /**
@@ -15,12 +13,6 @@ import org.waggle.common.storage.Json;
  * {"target": ["Paris"]}</code>.
  */
 public final class AcceptedAnswers {
-    /** Accepts single quotes, which pandas uses when it writes a list into a CSV cell. */
-    private static final ObjectMapper JSON = JsonMapper.builder()
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-            .enable(JsonReadFeature.ALLOW_SINGLE_QUOTES)
-            .build();
-
     private AcceptedAnswers() {}
 
     /** Returns the {@link #listed} answers, or else the ground truth itself. */
@@ -31,21 +23,13 @@ public final class AcceptedAnswers {
 
     /** Returns the stripped, non-blank items of a list of strings; empty for any other ground truth. */
     public static List<String> listed(String groundTruth) {
-        String text = groundTruth.stripLeading();
-        if (!text.startsWith("[") && !text.startsWith("{")) {
-            return List.of();
-        }
-        try {
-            JsonNode items = unwrapped(JSON.readTree(text));
-            return items.isArray() && Json.elements(items).allMatch(JsonNode::isTextual)
-                    ? Json.elements(items)
-                            .map(item -> item.asText().strip())
-                            .filter(item -> !item.isEmpty())
-                            .toList()
-                    : List.of();
-        } catch (JsonProcessingException e) {
-            return List.of();
-        }
+        JsonNode items = unwrapped(CellJson.parsed(new TextNode(groundTruth)));
+        return items.isArray() && Json.elements(items).allMatch(item -> item.isTextual() || item.isNull())
+                ? Json.elements(items)
+                        .map(item -> item.asText("").strip())
+                        .filter(item -> !item.isEmpty())
+                        .toList()
+                : List.of();
     }
 
     /** Returns the target of an object that has nothing else, as a list; any other value unchanged. */
@@ -54,6 +38,6 @@ public final class AcceptedAnswers {
         if (value.size() > 1 || target.isMissingNode()) {
             return value;
         }
-        return target.isArray() ? target : JSON.createArrayNode().add(target);
+        return target.isArray() ? target : JsonNodeFactory.instance.arrayNode().add(target);
     }
 }
