@@ -103,6 +103,17 @@ def mentions(function: Any, word: str) -> bool:
     return word in walk.keywords or any(word in (*code.co_varnames, *code.co_consts) for code in codes)
 
 
+def reach(value: Any) -> tuple[set[str], set[str], set[str]]:
+    """Returns the names of the modules that code uses, of the variables and attributes that it uses, and of those it assigns."""
+    walk = _Walk()
+    walk.digest(value)
+    walk.digest(type(value).__call__)
+    used = set(walk.variables())
+    code = [one for one in walk.values() if isinstance(one, FunctionType | type)]
+    modules = {one.__name__ for one in walk.values() if isinstance(one, ModuleType)} | {str(one.__module__) for one in code}
+    return modules, used | {one.__name__ for one in code}, walk.assigned
+
+
 def shares_state(function: Any, others: Sequence[Any]) -> bool:
     """Returns whether a function uses an object that may change, or a variable that is assigned, together with other code."""
     return bool(others) and _shares(_walked(function), _walked(list(others)), _may_change)

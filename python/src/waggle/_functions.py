@@ -36,6 +36,7 @@ import pyspark
 from pyspark import cloudpickle as _cloudpickle
 
 from waggle import _broadcasts
+from waggle._assignments import with_assignments
 from waggle._fingerprints import Fingerprint, fingerprint, is_installed, look_up
 from waggle._jvm import classic_context
 from waggle._warnings import RunWarning, warn
@@ -193,7 +194,7 @@ def _pickled(value: Any, *, has_tools: bool) -> _Pickler:
         finally:
             for module in added:
                 cloudpickle.unregister_pickle_by_value(module)
-        return _Pickler(value, own, has_tools)
+        return _Pickler(with_assignments(value, own, lambda changed: _Pickler(changed, own, has_tools)), own, has_tools)
 
 
 def _is_own(name: str, module: object) -> bool:

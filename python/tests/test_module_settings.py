@@ -1,0 +1,79 @@
+"""A script's changes to a module that executors import anew."""
+
+import pickle
+import runpy
+import sys
+
+import pytest
+from waggle._functions import Pickle
+
+GRADING = """
+import os, threading
+client, KEY, _opened = threading.Lock(), os.environ["GRADING_KEY"], None
+THRESHOLD, SCALE, BONUS, WORDS = 0.5, float("1"), 0, ["a"]
+LIMIT = 3
+
+class Config:
+    weight = 1
+
+CONFIG = Config()
+
+def configure(bonus):
+    global BONUS
+    BONUS = bonus
+
+def reward():
+    global _opened
+    _opened = _opened or threading.Lock()
+    with client:
+        return dict(threshold=THRESHOLD, scale=SCALE, bonus=BONUS, words=WORDS, limit=LIMIT, weight=CONFIG.weight, key=KEY)
+"""
+UNCHANGED = {"threshold": 0.5, "scale": 1, "bonus": 0, "words": ["a"], "limit": 3, "weight": 1, "key": "of the executor"}
+
+
+@pytest.fixture
+def pickled(monkeypatch, tmp_path):
+    (tmp_path / "grading.py").write_text(GRADING)
+    monkeypatch.syspath_prepend(tmp_path)
+    monkeypatch.setenv("GRADING_KEY", "of the driver")
+
+    def after(change, value="grading.reward"):
+        (tmp_path / "script.py").write_text(f"import grading, threading\n{change}\nresult = Pickle.of({value})\n")
+        result = runpy.run_path(str(tmp_path / "script.py"), {"Pickle": Pickle})["result"]
+        del sys.modules["grading"]
+        monkeypatch.setenv("GRADING_KEY", "of the executor")
+        return result
+
+    yield after
+    sys.modules.pop("grading", None)
+
+
+@pytest.mark.parametrize(
+    ("change", "expected"),
+    [
+        ("", {}),
+        ("grading.reward()", {}),
+        ("grading.THRESHOLD = 0.9", {"threshold": 0.9}),
+        ("grading.SCALE *= 2", {"scale": 2}),
+        ("setattr(grading, 'LIMIT', 4)", {"limit": 4}),
+        ("from grading import configure\nconfigure(5)", {"bonus": 5}),
+        ("grading.WORDS.append('b')", {"words": ["a", "b"]}),
+        ("from grading import CONFIG\nCONFIG.weight = 7", {"weight": 7}),
+        ("grading.Config.weight = 8", {"weight": 8}),
+    ],
+)
+def test_a_module_with_a_client_has_the_settings_of_the_script(pickled, change, expected):
+    result = pickled(change)
+
+    assert b"of the driver" not in result.content
+    assert pickle.loads(result.content)() == UNCHANGED | expected
+
+
+def test_a_tool_has_the_settings_of_the_script(pickled):
+    result = pickled("grading.THRESHOLD = 0.9", "{'tool': lambda: grading.reward()}")
+
+    assert pickle.loads(result.content)["tool"]()["threshold"] == 0.9
+
+
+def test_a_setting_that_cannot_be_sent_is_named(pickled):
+    assert "the script sets grading.client, which cannot be sent" in pickled("grading.client = threading.Lock()").failure
