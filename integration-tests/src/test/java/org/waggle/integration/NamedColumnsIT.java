@@ -77,7 +77,8 @@ class NamedColumnsIT {
 
         assertThat(task.columns()).isEqualTo(Map.of("prompt", "text"));
         assertThat(task.labelType()).isEmpty();
-        assertThat(task.hasConfirmedColumns()).isTrue();
+        assertThat(task.hasDetectedPrompts()).isFalse();
+        assertThat(task.isDetected(RowTask.ANSWER)).isTrue();
     }
 
     @Test

@@ -180,6 +180,10 @@ class OrdinaryTablesIT {
         "in_validation_set, yes, ''",
         "holdout, Y, N",
         "is_train, false, true",
+        "test_set, true, false",
+        "test_set, test, train",
+        "is_testing, 1, 0",
+        "use_for_training, false, true",
         "fold, test, train"
     })
     void markedRowsAreHeldOutBesideStatedColumns(String column, String test, String train) throws IOException {
@@ -197,6 +201,10 @@ class OrdinaryTablesIT {
     @CsvSource({
         "usage, test, train",
         "is_dev, true, false",
+        "train, false, true",
+        "test, true, false",
+        "validation, 1, 0",
+        "eval, yes, no",
         "Usage, PublicTest, Training",
         "split, 2, 0",
         "split, 测试, train"

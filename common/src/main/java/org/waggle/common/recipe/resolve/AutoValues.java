@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.waggle.common.data.Split;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.message.Term;
+import org.waggle.common.recipe.AutoMap;
 import org.waggle.common.recipe.resolve.DefaultKeys.Undecided;
 import org.waggle.common.recipe.resolve.ResolutionContext.Cluster;
 import org.waggle.common.recipe.yaml.RecipeSchema;
@@ -145,12 +146,15 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
         return found.map(roles -> {
             Map<String, YamlNode> columns = new LinkedHashMap<>();
             Map<String, String> added = new LabelChoices(this, key).addedRoles();
-            Stream.of(roles, added)
-                    .forEach(each -> each.forEach((role, column) -> columns.put(role, text(column, key))));
-            // The user has named them, now or for the model's earlier training, so they are not questioned as detected
-            // ones are.
-            boolean isKept = roles instanceof KeptColumns || !added.isEmpty();
-            return new YamlNode.Mapping(columns, isKept ? Term.DEFAULT_OF.of(key.key()) : location(key));
+            // What the user has named, now or for the model's earlier training, is not questioned as detected roles
+            // are.
+            String named = Term.DEFAULT_OF.of(key.key());
+            roles.forEach((role, column) -> {
+                boolean isChosen = roles instanceof AutoMap<String> auto && auto.isChosen(role);
+                columns.put(role, new YamlNode.Scalar(column, true, isChosen ? named : location(key)));
+            });
+            added.forEach((role, column) -> columns.put(role, text(column, key)));
+            return new YamlNode.Mapping(columns, added.isEmpty() ? location(key) : named);
         });
     }
 

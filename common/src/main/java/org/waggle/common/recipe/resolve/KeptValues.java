@@ -55,10 +55,11 @@ record KeptValues(BegunRun run, Optional<YamlNode> stored, Optional<YamlNode> gi
     /** Applies the rule to a part of a resolved recipe, in place if possible. */
     YamlNode in(YamlNode own, String path) {
         // Omitting warnings ends a strict mode, as in AttemptKeys.
-        if (stored.isEmpty()
-                || path.equals("warnings")
-                || (run.isOfSeries() && OF_EACH_RUN.matcher(path).matches())) {
+        if (stored.isEmpty() || path.equals("warnings")) {
             return own;
+        }
+        if (run.isOfSeries() && OF_EACH_RUN.matcher(path).matches()) {
+            return path.endsWith("task.columns") && areChosenAsBefore(own, stored.get()) ? stored.get() : own;
         }
         // A map that was empty, as the rewards may be, has no key by which to keep today's defaults out.
         boolean wasEmpty =
@@ -80,6 +81,14 @@ record KeptValues(BegunRun run, Optional<YamlNode> stored, Optional<YamlNode> gi
             return stored.get();
         }
         return isKept(own, path) ? kept(own, stored.get(), path) : own;
+    }
+
+    /** A series with custom columns goes on with the table that it has trained on, so they count as confirmed. */
+    private static boolean areChosenAsBefore(YamlNode own, YamlNode then) {
+        return own instanceof YamlNode.Mapping roles
+                && own.origin() == YamlNode.Origin.AUTO
+                && !roles.chosenKeys().isEmpty()
+                && StoredPrompts.columns(Optional.of(own)).equals(StoredPrompts.columns(Optional.of(then)));
     }
 
     /** Whether the run has stored a model's name with its commit, which the Hub may since have moved on from. */

@@ -68,8 +68,10 @@ public final class RecordReader {
     }
 
     private SortedMap<String, Object> map(Type of, YamlNode node, String path) {
-        SortedMap<String, Object> map = node.origin() == YamlNode.Origin.AUTO ? new AutoMap<>() : new TreeMap<>();
-        mapping(node, path, "must be a map of names").values().forEach((name, value) -> {
+        YamlNode.Mapping entries = mapping(node, path, "must be a map of names");
+        SortedMap<String, Object> map =
+                node.origin() == YamlNode.Origin.AUTO ? new AutoMap<>(entries.chosenKeys()) : new TreeMap<>();
+        entries.values().forEach((name, value) -> {
             String below = below(path, name);
             requireName(name, value, below);
             map.put(name, present(of, value, below));

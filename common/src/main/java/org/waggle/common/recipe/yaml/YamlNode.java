@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.waggle.common.message.Term;
 
 /** A YAML node with its source location. The tree is mutable, so that overrides can be applied. */
@@ -93,6 +95,14 @@ public sealed interface YamlNode {
         @Override
         public String shown() {
             return "a map";
+        }
+
+        /** Returns the keys of an automatic map whose values no rule has decided, since the user has named them. */
+        public Set<String> chosenKeys() {
+            return values.entrySet().stream()
+                    .filter(entry -> entry.getValue().origin() != Origin.AUTO)
+                    .map(Map.Entry::getKey)
+                    .collect(Collectors.toSet());
         }
 
         @Override

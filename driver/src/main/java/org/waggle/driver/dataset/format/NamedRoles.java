@@ -1,6 +1,7 @@
 package org.waggle.driver.dataset.format;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -8,7 +9,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.recipe.resolve.KeptColumns;
+import org.waggle.common.recipe.AutoMap;
 import org.waggle.common.recipe.resolve.NamedColumns;
 import org.waggle.common.recipe.resolve.NamedColumns.Label;
 import org.waggle.driver.dataset.schema.BadRow;
@@ -118,8 +119,8 @@ public final class NamedRoles {
     }
 
     /**
-     * Returns the data's roles, given those that were detected in the {@link #view}. With a named input they count as
-     * stated, unless SFT would then learn to write that input: another column may be the label.
+     * Returns the data's roles, given those that were detected in the {@link #view}. A named input counts as chosen,
+     * unless SFT would then learn to write it: another column may be the label.
      */
     public SortedMap<String, String> of(SortedMap<String, String> detected) {
         SortedMap<String, String> roles = new TreeMap<>();
@@ -133,14 +134,15 @@ public final class NamedRoles {
         } else if (aliases.containsKey(RowTask.LABEL)) {
             roles.put(RowTask.LABEL, original(RowTask.LABEL));
         }
-        if (aliases.containsKey(RowTask.PROMPT)
-                ? expectsLabel && RowTask.isPlainText(roles)
-                : !(detected instanceof KeptColumns)) {
-            return roles;
+        Set<String> chosen = new HashSet<>(roles.keySet());
+        if (aliases.containsKey(RowTask.PROMPT) && !(expectsLabel && RowTask.isPlainText(roles))) {
+            chosen.removeIf(role -> !aliases.containsKey(role) && !role.equals(RowTask.MESSAGES));
+        } else {
+            chosen.removeIf(role -> !(detected instanceof AutoMap<String> inherited && inherited.isChosen(role)));
         }
-        SortedMap<String, String> stated = new KeptColumns();
-        stated.putAll(roles);
-        return stated;
+        SortedMap<String, String> found = new AutoMap<>(chosen);
+        found.putAll(roles);
+        return found;
     }
 
     private void assignInput(SortedMap<String, String> roles, String input) {

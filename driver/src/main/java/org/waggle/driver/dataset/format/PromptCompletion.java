@@ -31,7 +31,9 @@ record PromptCompletion() implements DatasetFormat {
     /** Returns whether the completion was detected only for SFT, so that its length must not cost RL any rows. */
     static boolean isOnlyForSft(RowTask settings) {
         String column = settings.columns().getOrDefault(RowTask.COMPLETION, "").strip();
-        return settings.hasDetectedColumns() && (column.equalsIgnoreCase(SOLUTION) || column.equalsIgnoreCase(SUMMARY));
+        // A series confirms custom columns after its first run, and must read its rows alike in all runs.
+        return (column.equalsIgnoreCase(SOLUTION) || column.equalsIgnoreCase(SUMMARY))
+                && settings.columns().keySet().stream().allMatch(settings::isDetected);
     }
 
     @Override

@@ -1,12 +1,14 @@
 package org.waggle.driver.dataset.format;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.waggle.common.recipe.resolve.KeptColumns;
+import org.waggle.common.recipe.AutoMap;
 import org.waggle.driver.dataset.schema.ColumnTemplate;
 import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.executor.prompt.task.RowTask;
@@ -43,7 +45,10 @@ public record TrainedRoles(Schema schema, Map<String, String> trained) {
             roles.keySet().removeAll(List.of(RowTask.CHOSEN, RowTask.REJECTED));
         }
         roles.keySet().removeIf(role -> !suits(role, roles));
-        SortedMap<String, String> same = new KeptColumns();
+        // Only a user can have given a role that detection would not.
+        Set<String> chosen = new HashSet<>(roles.keySet());
+        chosen.removeIf(role -> detected.containsKey(role) && detected.get(role).equals(roles.get(role)));
+        SortedMap<String, String> same = new AutoMap<>(chosen);
         same.putAll(roles);
         return Optional.of(roles.equals(trained) ? same : roles)
                 .filter(found -> prompt(found).isPresent());

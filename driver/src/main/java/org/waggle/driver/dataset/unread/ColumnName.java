@@ -212,7 +212,7 @@ public record ColumnName(List<String> words) {
     }
 
     /** Whether it is named like the right answer, as {@code ground_truth} and {@code gold_answer} are. */
-    boolean isTruth() {
+    public boolean isTruth() {
         return hasAny(TRUTHS) && isReply();
     }
 

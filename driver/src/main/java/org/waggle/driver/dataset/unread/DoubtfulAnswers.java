@@ -11,7 +11,7 @@ import org.waggle.executor.prompt.task.RowTask;
 record DoubtfulAnswers(UnreadColumns run, ColumnSurvey survey) {
     Optional<Warning> stop(List<ColumnContent> unread) {
         List<ColumnContent> ofRewards = run.has(RowTask.ANSWER) && !run.isSupervised() ? unread : List.of();
-        return otherTruth(unread)
+        return otherTruth(run.hasChosenTarget() ? List.of() : unread)
                 .or(() -> verdict(ofRewards))
                 .or(() -> tolerance(ofRewards))
                 .map(WarningKind.AMBIGUOUS_COLUMN::of);

@@ -114,6 +114,11 @@ final class SampledRows implements Serializable {
                 && 2 * sizes(rows, row -> row.values().getOrDefault(path, 0)).size() <= rows.size();
     }
 
+    /** Whether a reply is in two rows or more on average, as a class is. */
+    boolean repliesRecur() {
+        return 2 * sizes(sample.values(), Hashes::reply).size() <= sample.size();
+    }
+
     /** Whether most replies have a rare word of their row's value that the prompt lacks. */
     boolean isDrawnOn(String path) {
         List<List<Integer>> rows = having(path).stream()

@@ -12,8 +12,9 @@ import org.waggle.executor.prompt.task.HeldOut;
 
 /** Stops at a column that may mark test rows, if the rule for held-out rows does not know its name or its values. */
 record SplitMarks(HeldOut rule) {
-    /** These may also be about a developer, or an employee in training. */
-    private static final Pattern DOUBTFUL_FLAG = Pattern.compile("(?i)(is|in)[-_ ]?(training|dev)");
+    /** These may also be about a developer, an employee in training, or a test that was passed. */
+    private static final Pattern DOUBTFUL_FLAG =
+            Pattern.compile("(?i)(is|in)[-_ ]?(training|dev)|(train|test)(ing)?|val(idation)?|eval(uation)?");
 
     Optional<Warning> stop(List<ColumnContent> unread) {
         String remedy = rule instanceof HeldOut.Marked

@@ -34,10 +34,14 @@ enum Trait {
     /** It says yes or no, but not to what. */
     BINARY("-?[01](\\.0)?|[yn]|yes|no|true|false"),
     /** It says that something has failed. */
-    REJECTION("rejected|fail(ed|ure)?|error|wrong|bad|incorrect|undesirable|dislike|thumbs.?down"),
+    REJECTION("rejected|fail(ed|ure)?|error|wrong|bad|incorrect|undesirable|dislike|thumbs.?down"
+            + "|unsafe|harmful|toxic|unhelpful|not.?helpful|hallucinat(ed|ion)|inaccurate|unfaithful|poor"),
     /** It passes or fails something, or leaves that open. */
     VERDICT(BINARY.words + "|" + REJECTION.words
-            + "|approved|accepted|pending|pass(ed)?|success|ok|good|correct|desirable|like|thumbs.?up"),
+            + "|approved|accepted|pending|pass(ed)?|success|ok|good|correct|desirable|like|thumbs.?up"
+            + "|safe|harmless|helpful|factual|accurate|faithful"),
+    /** It is a number on a scale up to 10. */
+    GRADE("[0-9](\\.[0-9]+)?|10(\\.0)?"),
     /** As a file's name, it would mean the training split. */
     TRAIN,
     /** As a file's name, it would mean a validation or test split, as {@code PublicTest} does. */
@@ -93,7 +97,7 @@ enum Trait {
             case FLAG -> isFlag;
             case TRAIN -> split.filter(SplitName.Kind.TRAIN::equals).isPresent();
             case HELD_OUT -> split.filter(kind -> kind != SplitName.Kind.TRAIN).isPresent();
-            case BINARY, REJECTION, VERDICT, SPLIT ->
+            case BINARY, REJECTION, VERDICT, GRADE, SPLIT ->
                 trait.words.matcher(value.asText().strip()).matches();
             case IMAGE -> value.equals(Schema.ANY_BINARY) || texts.stream().anyMatch(DataFormat.IMAGES::fits);
             case WEIGHT -> Schema.typed(value).isNumber() && isWeight(ColumnName.of(path), value.asDouble(), read);

@@ -55,7 +55,7 @@ public record UnreadColumns(
             return notable.warning(missed).stream().toList();
         }
         UnreadTexts texts = new UnreadTexts(this, survey);
-        UnequalRows rows = new UnequalRows(this);
+        UnequalRows rows = new UnequalRows(this, survey);
         Optional<Warning> refusal = splits.or(() -> texts.targetOfDocuments(missed))
                 .or(() -> rows.badReplies(missed))
                 .or(() -> texts.explanation(missed))
@@ -64,7 +64,7 @@ public record UnreadColumns(
                 .or(() -> rows.badMessages(
                         findings.lostKeysOfReplies().filter(this::isUnread).filter(notable::includes)))
                 .or(() -> rows.weights(unread));
-        return Stream.of(refusal, media(unread), notable.warning(missed))
+        return Stream.of(refusal, media(unread), notable.warning(settings.hasDetectedPrompts() ? missed : List.of()))
                 .flatMap(Optional::stream)
                 .toList();
     }
@@ -79,6 +79,7 @@ public record UnreadColumns(
     private Optional<Warning> media(List<ColumnContent> unread) {
         boolean lacksImages = readsImages && !has(RowTask.IMAGES);
         return unread.stream()
+                .filter(column -> !hasNamedInput())
                 .filter(column -> MEDIA.matcher(ColumnPath.root(column.path())).matches()
                         || (lacksImages && column.isUsual(Trait.IMAGE)))
                 .findFirst()
@@ -114,7 +115,25 @@ public record UnreadColumns(
     }
 
     String imitated() {
-        return column(has(RowTask.COMPLETION) ? RowTask.COMPLETION : RowTask.ANSWER);
+        return column(imitatedRole());
+    }
+
+    private String imitatedRole() {
+        return Stream.of(RowTask.COMPLETION, RowTask.ANSWER)
+                .filter(this::has)
+                .findFirst()
+                .orElse(RowTask.MESSAGES);
+    }
+
+    /** Whether the user has said which column is imitated or compared with, now or for the model's earlier training. */
+    boolean hasChosenTarget() {
+        String role = imitates ? imitatedRole() : RowTask.ANSWER;
+        return !role.equals(RowTask.MESSAGES) && !settings.isDetected(role);
+    }
+
+    /** Whether the user has named the prompts of this very table. */
+    boolean hasNamedInput() {
+        return !settings.hasDetectedPrompts() && !settings.inputCol().isEmpty();
     }
 
     /** Returns the roles as a recipe states them. */

@@ -14,11 +14,18 @@ record UnreadTexts(UnreadColumns run, ColumnSurvey survey) {
         return new PromptParts(survey, sharePrompts)
                 .all().stream()
                         .filter(run::isUnread)
+                        .filter(this::mayJoinPrompt)
                         .findFirst()
                         .map(this::unseen)
                         .map(text -> sharePrompts
                                 ? WarningKind.REPEATED_PROMPTS.of("nearly all rows share their prompt, and " + text)
                                 : WarningKind.AMBIGUOUS_COLUMN.of(text));
+    }
+
+    /** Prompts that a model was trained on were named for another table, which may have lacked a context. */
+    private boolean mayJoinPrompt(ColumnContent column) {
+        return run.settings().hasDetectedPrompts()
+                || (!run.hasNamedInput() && column.name().isPromptPart());
     }
 
     private String unseen(ColumnContent column) {
@@ -29,6 +36,7 @@ record UnreadTexts(UnreadColumns run, ColumnSurvey survey) {
     /** Beside plain documents, a class or a further text may be what the model is to answer. */
     Optional<Warning> targetOfDocuments(List<ColumnContent> missed) {
         List<ColumnContent> columns = missed.stream()
+                .filter(column -> run.settings().hasDetectedPrompts())
                 .filter(column -> run.imitatesDocuments() && column.varies() && !column.isNested())
                 .toList();
         return columns.stream()
@@ -58,6 +66,7 @@ record UnreadTexts(UnreadColumns run, ColumnSurvey survey) {
     Optional<Warning> explanation(List<ColumnContent> missed) {
         return missed.stream()
                 .filter(column -> run.imitatesEveryCompletion() && !run.imitatesDocuments() && !column.isNested())
+                .filter(column -> !run.hasChosenTarget())
                 .filter(column -> column.name().isExplanation() && column.varies() && column.isUsual(Trait.PHRASE))
                 .findFirst()
                 .map(column -> WarningKind.AMBIGUOUS_COLUMN.of(

@@ -40,14 +40,12 @@ record GroundTruth(RowTask settings, Problem problem) {
                     || parts.stream().anyMatch(part -> part instanceof ExactMatch exact && exact.anyListed())) {
                 refuseListLabel(entry.getKey());
             }
-            if (!settings.hasDetectedColumns()) {
-                continue;
-            }
-            if (comparesValues || parts.stream().anyMatch(ExactMatch.class::isInstance)) {
+            if (settings.isDetected(RowTask.ANSWER)
+                    && (comparesValues || parts.stream().anyMatch(ExactMatch.class::isInstance))) {
                 refuseObject(entry.getKey());
                 refuseSeveral(entry.getKey(), comparesValues ? VALUE.asPredicate() : CHOICE.asMatchPredicate());
             }
-            if (Consumers.needsAnswer(entry.getValue())) {
+            if (settings.hasDetectedColumns() && Consumers.needsAnswer(entry.getValue())) {
                 refuseNegative(entry.getKey());
             }
         }

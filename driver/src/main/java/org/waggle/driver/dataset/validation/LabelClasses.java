@@ -36,7 +36,7 @@ public final class LabelClasses implements Serializable {
 
     /** Adds a row, given whether some phase trains on the labels themselves. */
     void add(RowTask settings, Problem problem, boolean trainsLabels) {
-        if (settings.hasDetectedColumns() && settings.hasLabels()) {
+        if (settings.isDetected(RowTask.LABEL) && settings.hasLabels()) {
             String label = problem.extra().getOrDefault(RowTask.LABEL, "");
             boolean isSkipped = Labels.isNegative(label);
             isInDoubt |=

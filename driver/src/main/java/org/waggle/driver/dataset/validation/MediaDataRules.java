@@ -110,7 +110,8 @@ record MediaDataRules(RowTask settings, RequiredColumns required, ModelSpec mode
 
     /** A recipe may say that the images have none. */
     private boolean needsPrompts() {
-        boolean hasNone = settings.hasConfirmedColumns()
+        boolean hasNone = !settings.hasDetectedPrompts()
+                && !settings.hasTrainersColumns()
                 && ImageColumns.NO_PROMPT.equals(settings.columns().get(RowTask.PROMPT));
         return shape.readsPrompts() && !hasNone;
     }

@@ -16,6 +16,8 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.storage.CellJson;
 import org.waggle.driver.dataset.format.RenderedChat;
+import org.waggle.driver.dataset.schema.ColumnPath;
+import org.waggle.driver.dataset.unread.ColumnName;
 import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.prompt.PromptInspection;
@@ -76,23 +78,27 @@ record RowInspection(RowTask settings, RequiredColumns required, ModelSpec model
         return found;
     }
 
-    /** A {@code response} or {@code output} beside a ground truth may be what some model said, as in a log. */
+    /**
+     * A {@code response} or {@code output} beside an answer may be what some model said, as in a log. So may a
+     * conversation's last turn, if the answer is named like a ground truth.
+     */
     private Optional<String> wrongReply(Problem problem) {
-        String column = settings.columns().getOrDefault(RowTask.COMPLETION, "");
-        if (!required.reply()
-                || !settings.hasDetectedColumns()
-                || settings.hasLabels()
-                || !LOGGED.contains(column.toLowerCase(Locale.ROOT))) {
+        String column = settings.columns()
+                .getOrDefault(RowTask.COMPLETION, settings.columns().getOrDefault(RowTask.MESSAGES, ""));
+        String truth = settings.columns().getOrDefault(RowTask.ANSWER, "");
+        String reply = problem.extra().getOrDefault(RowTask.COMPLETION, "");
+        boolean isLogged = settings.columns().containsKey(RowTask.COMPLETION)
+                ? LOGGED.contains(column.toLowerCase(Locale.ROOT))
+                : !reply.isEmpty()
+                        && !column.isEmpty()
+                        && ColumnName.of(ColumnPath.leaf(truth)).isTruth();
+        if (!required.reply() || !settings.isDetected(RowTask.COMPLETION) || settings.hasLabels() || !isLogged) {
             return Optional.empty();
         }
-        String reply = problem.extra().getOrDefault(RowTask.COMPLETION, "");
         String answer = FinalAnswer.ofGroundTruth(problem.answer());
         boolean isRight = Stream.concat(Stream.of(answer), AcceptedAnswers.listed(answer).stream())
                 .anyMatch(accepted -> mentions(reply, accepted));
-        return isRight
-                ? Optional.empty()
-                : Optional.of("column '%s' beside column '%s'"
-                        .formatted(column, settings.columns().get(RowTask.ANSWER)));
+        return isRight ? Optional.empty() : Optional.of("column '%s' beside column '%s'".formatted(column, truth));
     }
 
     /** Nearly any text has a short answer within some word or number, and the letter of a choice as an article. */

@@ -156,7 +156,8 @@ public record RowSplit(
      */
     private static Optional<SplitName> named(String column, String value) {
         Optional<SplitName> flagged = HeldOut.Marked.flaggedSplit(column).map(SplitName::new);
-        if (flagged.isEmpty()) {
+        if (flagged.isEmpty()
+                || !(YES.matcher(value).matches() || NO.matcher(value).matches())) {
             return Optional.of(new SplitName(value))
                     .filter(split -> HeldOut.Marked.namesSplits(column)
                             || split.otherWords().isEmpty());

@@ -34,13 +34,14 @@ record StructuredValues(RowTask settings, JsonNode row, Problem problem) {
                 refuseMessages(RowTask.COMPLETION);
             }
             if (!settings.hasLabels()
+                    && settings.isDetected(RowTask.COMPLETION)
                     && ReservedExtra.json(problem, ReservedExtra.STEPS).size() > 1) {
                 throw list(
                         RowTask.COMPLETION,
                         "alternatives or the steps of one reply",
                         "to join the items, leave out the .0");
             }
-        } else if (!consumers.openEpisodes() && !settings.hasTypedAnswers()) {
+        } else if (!consumers.openEpisodes() && !settings.hasTypedAnswers() && settings.isDetected(RowTask.ANSWER)) {
             refuseMessages(RowTask.ANSWER);
             if (!AcceptedAnswers.listed(problem.answer()).isEmpty()
                     && value(RowTask.ANSWER).isArray()) {
@@ -55,7 +56,9 @@ record StructuredValues(RowTask settings, JsonNode row, Problem problem) {
     /** Rejects a list whose items each name a speaker, in a role that is read as text. */
     private void refuseMessages(String role) throws BadRow {
         JsonNode turns = CellJson.parsed(value(role));
-        if (turns.path(0).isObject() && Json.elements(turns).allMatch(StructuredValues::namesSpeaker)) {
+        if (settings.isDetected(role)
+                && turns.path(0).isObject()
+                && Json.elements(turns).allMatch(StructuredValues::namesSpeaker)) {
             throw new MissingRole(
                     "column '%s' is a list of messages with the keys %s, which the model would read as JSON (messages"
                             + " need the keys role and content, in a column named messages or completion; to keep the JSON,"

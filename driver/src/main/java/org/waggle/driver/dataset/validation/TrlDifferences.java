@@ -26,7 +26,7 @@ record TrlDifferences(RowTask settings, RequiredColumns required, Schema schema,
             return List.of();
         }
         Stream<Optional<String>> ofDetection =
-                settings.hasDetectedColumns() ? Stream.of(ignoredText(), addedParts()) : Stream.empty();
+                settings.hasDetectedPrompts() ? Stream.of(ignoredText(), addedParts()) : Stream.empty();
         return Stream.concat(ofDetection, Stream.of(templatedText()))
                 .flatMap(Optional::stream)
                 .map(Log.NOTE::concat)

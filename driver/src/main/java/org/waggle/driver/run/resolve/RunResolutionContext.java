@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -22,12 +21,12 @@ import org.waggle.common.data.Records;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.AutoMap;
 import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.PlacementRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.resolve.BegunRun;
 import org.waggle.common.recipe.resolve.CompletionLimits;
-import org.waggle.common.recipe.resolve.KeptColumns;
 import org.waggle.common.recipe.resolve.NamedColumns;
 import org.waggle.common.recipe.resolve.ResolutionContext;
 import org.waggle.common.recipe.resolve.ResolutionContext.Cluster;
@@ -158,8 +157,7 @@ public final class RunResolutionContext implements ResolutionContext {
                 || models.stream().anyMatch(model -> ModelFacts.readsImages(storage, model))) {
             return roles;
         }
-        Map<String, String> others = roles instanceof KeptColumns ? new KeptColumns() : new TreeMap<>();
-        others.putAll(roles);
+        Map<String, String> others = AutoMap.copyOf(roles);
         others.remove(RowTask.IMAGES);
         return others;
     }

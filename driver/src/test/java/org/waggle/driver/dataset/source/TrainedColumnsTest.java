@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.waggle.common.recipe.resolve.KeptColumns;
+import org.waggle.common.recipe.AutoMap;
 import org.waggle.common.recipe.resolve.NamedColumns;
 import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.executor.text.tokenizer.UntrustedJson;
@@ -24,10 +24,11 @@ class TrainedColumnsTest {
     }
 
     @Test
-    void theSameTableIsReadAsBeforeAndCountsAsStated() {
+    void theSameTableIsReadAsBeforeAndItsCustomRolesCountAsChosen() {
         assertThat(roles(EXTRACTION, "{'text': 'a', 'label': 'b', 'response': 'c', 'input': 'd'}"))
                 .isEqualTo(EXTRACTION)
-                .isInstanceOf(KeptColumns.class);
+                .isInstanceOfSatisfying(
+                        AutoMap.class, roles -> assertThat(EXTRACTION.keySet()).allMatch(roles::isChosen));
     }
 
     @Test
@@ -76,6 +77,6 @@ class TrainedColumnsTest {
     }
 
     private static void assertDetected(Map<String, String> trained, String row) {
-        assertThat(roles(trained, row)).isEqualTo(roles(Map.of(), row)).isNotInstanceOf(KeptColumns.class);
+        assertThat(roles(trained, row)).isEqualTo(roles(Map.of(), row)).isNotInstanceOf(AutoMap.class);
     }
 }

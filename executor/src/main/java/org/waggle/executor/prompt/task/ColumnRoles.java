@@ -5,7 +5,6 @@ import com.google.re2j.PatternSyntaxException;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.waggle.common.failure.Check;
 import org.waggle.common.recipe.AutoMap;
@@ -50,8 +49,7 @@ final class ColumnRoles {
      * role, which phases other than SFT read.
      */
     static Map<String, String> completed(Map<String, String> columns) {
-        Map<String, String> all = columns instanceof AutoMap ? new AutoMap<>() : new TreeMap<>();
-        all.putAll(columns);
+        Map<String, String> all = AutoMap.copyOf(columns);
         String text = all.getOrDefault(RowTask.INPUT_IDS, all.get(RowTask.TEXT));
         if (text != null
                 && Stream.of(RowTask.PROMPT, RowTask.MESSAGES, RowTask.CHOSEN, RowTask.COMPLETION, RowTask.ANSWER)

@@ -64,7 +64,8 @@ public sealed interface HeldOut extends Component {
                 .collect(Collectors.toUnmodifiableSet());
 
         private static final Pattern FLAG = Pattern.compile(
-                "(?i)(?:i[sn][-_ ]?|(?=h))(train|test|val|validation|eval|h[eo]ld[-_ ]?out|(?:training|dev)(?=.?set))(?:[-_ ]?set)?");
+                "(?i)(?:i[sn][-_ ]?(?!training$|dev$)|(?:used?[-_ ]?)?for[-_ ]?|(?=h|.+set$))"
+                        + "((?:train|test)(?:ing)?|val(?:idation)?|eval(?:uation)?|dev|h[eo]ld[-_ ]?out)(?:[-_ ]?set)?");
 
         /** Returns the split whose rows a flag of this name marks, as is_test does; empty for any other name. */
         public static Optional<String> flaggedSplit(String name) {

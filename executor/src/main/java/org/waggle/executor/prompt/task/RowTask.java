@@ -162,6 +162,21 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
         return columns() instanceof AutoMap;
     }
 
+    /**
+     * Returns whether detection was left to fill a role: the user has neither stated the columns, nor named that one,
+     * now or for the model's earlier training.
+     */
+    default boolean isDetected(String role) {
+        return columns() instanceof AutoMap<String> roles
+                && !roles.isChosen(role)
+                && (labelCol().isEmpty() || !labelCol().replace("`", "").equalsIgnoreCase(roles.get(role)));
+    }
+
+    /** Returns whether detection was left to find the prompts, be they texts or conversations. */
+    default boolean hasDetectedPrompts() {
+        return isDetected(PROMPT) && isDetected(MESSAGES);
+    }
+
     /** Returns whether a trainer of {@code waggle.trl} chose the columns, by TRL's rules. */
     default boolean hasTrainersColumns() {
         return orderColumn().equals(Optional.of(TRAINERS_ORDER));
