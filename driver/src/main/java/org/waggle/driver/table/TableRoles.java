@@ -65,10 +65,12 @@ record TableRoles(TableColumns table) {
                 input.isEmpty() ? "" : table.input(input).path(),
                 label.isEmpty() ? "" : table.any(label).path(),
                 NamedColumns.Label.TARGET);
+        // The copy forgets which roles were detected, since only training questions those.
+        Supplier<SortedMap<String, String>> found = () -> new TreeMap<>(infer.apply(named));
         if (!input.isEmpty()) {
-            return Optional.of(infer.apply(named));
+            return Optional.of(found.get());
         }
-        Optional<SortedMap<String, String>> roles = unnamed(() -> infer.apply(named));
+        Optional<SortedMap<String, String>> roles = unnamed(found);
         roles.flatMap(TableRoles::prompt)
                 .filter(column -> table.find(column).isPresent())
                 .ifPresent(table::input);
