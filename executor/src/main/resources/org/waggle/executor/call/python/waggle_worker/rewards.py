@@ -19,7 +19,7 @@ from waggle_worker.errors import UsageError
 from waggle_worker.images import PromptImages
 from waggle_worker.outputs import output_keywords, require_outputs
 from waggle_worker.results import decoded
-from waggle_worker.roles import Reading, settled, with_types
+from waggle_worker.roles import with_types
 from waggle_worker.texts import AS_MESSAGES, READS, Text
 from waggle_worker.threads import MAIN
 
@@ -117,26 +117,18 @@ def probed(function: Callable[..., Any], request: dict[str, Any]) -> dict[str, A
 def call_with_text(function: Callable[..., Any], request: dict[str, Any], string: type[str] = str) -> dict[str, Any]:
     """Calls a function with its prompts and completions as instances of `string`. It must return a number for each."""
     request["text"].update({name: list(map(string, request["text"][name])) for name in ("prompts", "completions")})
-
-    def call(reading: Reading) -> dict[str, Any]:
-        # The function may change the lists that it gets.
-        own = {**request, **{kind: {name: copy.copy(each) for name, each in request[kind].items()} for kind in ("text", "typed")}}
-        response = trl_response(plain_result(function, own, reading), size_of(request), Logs())
-        if None in response["scores"]:
-            raise UsageError(
-                "it returned None or NaN, but must return a number (only with type: trl does None skip a completion)"
-            )
-        return response
-
-    return settled(call)
+    response = trl_response(plain_result(function, request), size_of(request), Logs())
+    if None in response["scores"]:
+        raise UsageError("it returned None or NaN, but must return a number (only with type: trl does None skip a completion)")
+    return response
 
 
-def plain_result(function: Callable[..., Any], request: dict[str, Any], reading: Reading) -> Any:
+def plain_result(function: Callable[..., Any], request: dict[str, Any]) -> Any:
     """Calls a function with typed roles, and again with the JSON text of lists and dicts if it tried to parse one."""
 
     def call(report: Callable[[], None] | None) -> Any:
         seed_generators(request["seed"])
-        return MAIN.wait(function(**with_types(text_keywords(function, request), request, reading, report)))
+        return MAIN.wait(function(**with_types(text_keywords(function, request), request, report)))
 
     if function not in PARSING:
         try:

@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.Problem;
 import org.waggle.common.failure.RunException;
@@ -171,16 +170,6 @@ class PythonRewardTest {
         1                         ~ B         ~ A         ~ c == "ABCD"[a]
         false                     ~ no        ~ yes       ~ (c == "yes") == a == bool(a) and a == "false"
         0                         ~ no        ~ yes       ~ c == ("yes" if a else "no")
-        false                     ~ no        ~ yes       ~ c == ("yes" if a else "no")
-        0                         ~ 0         ~ 1         ~ c == a if a else 0
-        false                     ~ false     ~ true      ~ c == a.lower() if a else 0.5
-        0                         ~ 0         ~ 1         ~ a in c if a else 0
-        2                         ~ yes       ~ no        ~ c == ("yes" if a in {1, 2} else "no")
-        2                         ~ yes       ~ no        ~ c == ("yes" if a in {"1", "2"} else "no")
-        0                         ~ cat       ~ dog       ~ c == {0: "cat", 1: "dog"}.get(a)
-        true                      ~ yes       ~ no        ~ c == {True: "yes", False: "no"}[a]
-        7                         ~ 7         ~ 8         ~ int(c) in {a}
-        7                         ~ 7         ~ 8         ~ c in {a} or 0.5 * (int(c) == a)
         """)
     void aTypedAnswerServesAsItsValueAndAsItsText(String answer, String right, String wrong, String test)
             throws IOException {
@@ -201,19 +190,6 @@ class PythonRewardTest {
         assertThat(reward.score(Examples.group(problem, right, wrong), Examples.CONTEXT)
                         .values())
                 .containsExactly(1, 0);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"c == a if a else c == 'none'", "c in {a} or c == {0: 'none'}.get(a)"})
-    void anAnswerWhoseTwoMeaningsPayDifferentCompletionsIsRefused(String test) throws IOException {
-        PythonReward reward = written("both.py", """
-            def reward(completions, answer):
-                return [%s for c, a in zip(completions, answer)]
-            """.formatted(test));
-        Problem problem = new Problem("p", "?", "0", Map.of(ReservedExtra.COLUMNS, "{\"answer\": 0}"));
-
-        assertThatThrownBy(() -> reward.score(Examples.group(problem, "0", "none"), Examples.CONTEXT))
-                .hasMessageContaining("depend on whether the column 'answer' is its value 0 or that value's text");
     }
 
     @Test
