@@ -1,6 +1,7 @@
 package org.waggle.integration.recipe;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -137,6 +138,17 @@ class KeptValuesTest {
         assertThat(then.rewards()).isEmpty();
         assertThat(reader().read("my.yaml", sft, List.of()).rewards()).containsKey("label");
         assertThat(keys(reader().continuing(Optional.of(run)).read("my.yaml", sft, List.of())))
+                .isEqualTo(keys(then));
+    }
+
+    @Test
+    void aBegunRunNeedNotSayWhichRewardDecidesWhatIsCorrect() {
+        String two = RECIPE.replace("{correct: math}", "{a: random, b: random}").replace("grpo", "w-reinforce");
+        Recipe then = reader().read("my.yaml", two, List.of("phases.rl.advantage.verifiers=[]"));
+        BegunRun run = new BegunRun("stored", writer.write(then), Optional.of(two), true, notes::add);
+
+        assertThatThrownBy(() -> reader().read("my.yaml", two, List.of())).hasMessageContaining("which of the rewards");
+        assertThat(keys(reader().continuing(Optional.of(run)).read("my.yaml", two, List.of())))
                 .isEqualTo(keys(then));
     }
 

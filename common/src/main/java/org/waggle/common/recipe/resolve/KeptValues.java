@@ -44,7 +44,7 @@ record KeptValues(BegunRun run, Optional<YamlNode> stored, Optional<YamlNode> gi
 
     private static Optional<YamlNode> resolved(YamlNode given, RecipeDefaults defaults) {
         try {
-            defaults.complete("given.yaml", given, new SettingOverrides(List.of()));
+            defaults.complete("given.yaml", given, new SettingOverrides(List.of()), stored -> {});
             return Optional.of(given);
         } catch (RunException e) {
             // Its model or its data may be gone, which is often the reason for an edit.

@@ -6,6 +6,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.waggle.common.data.Choice;
 import org.waggle.common.data.Precision;
@@ -43,8 +44,12 @@ record RecipeDefaults(RecipeSchema schema, RecordReader records, ResolutionConte
             Choice.SLOTS, "slots",
             Choice.MICRO_BATCH, "micro-batch-tokens");
 
-    /** Resolves a whole recipe. Nodes come last, because they inherit from the rest. */
-    void complete(String source, YamlNode root, SettingOverrides settings) {
+    /**
+     * Resolves a whole recipe. Nodes come last, because they inherit from the rest.
+     *
+     * @param undecided receives what stops a new run, while a begun one has its stored value
+     */
+    void complete(String source, YamlNode root, SettingOverrides settings, Consumer<RunException> undecided) {
         if (!(root instanceof YamlNode.Mapping recipe)) {
             return;
         }
@@ -63,7 +68,7 @@ record RecipeDefaults(RecipeSchema schema, RecordReader records, ResolutionConte
         new EpisodeContext(choices).open();
         new ImpliedDefaults(choices, settings).apply();
         new StopTokens(choices).adjust();
-        new VerifiedRewards(choices).apply();
+        new VerifiedRewards(choices, undecided).apply();
         if (nodes != null) {
             recipe.values().put(NODES, nodes);
         }

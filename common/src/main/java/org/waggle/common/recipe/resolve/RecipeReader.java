@@ -111,7 +111,11 @@ public final class RecipeReader {
         if (defaults == null) {
             NodeInheritance.fill(root);
         } else {
-            defaults.complete(source, root, new SettingOverrides(overrides));
+            defaults.complete(source, root, new SettingOverrides(overrides), undecided -> {
+                if (begun.isEmpty()) {
+                    throw undecided;
+                }
+            });
             begun.ifPresent(run -> KeptValues.of(run, defaults).in(root, ""));
         }
         Recipe recipe = (Recipe) records.read(Recipe.class, root, "");

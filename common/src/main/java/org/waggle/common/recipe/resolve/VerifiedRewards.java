@@ -2,6 +2,7 @@ package org.waggle.common.recipe.resolve;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -15,8 +16,10 @@ import org.waggle.common.recipe.yaml.YamlPath;
 /**
  * Tells the methods that label completions as correct which reward channels decide that. The composed reward cannot,
  * since a bonus for the format lifts a wrong answer.
+ *
+ * @param undecided receives the message for a phase whose channels cannot be told; its composed reward then decides
  */
-record VerifiedRewards(AutoValues recipe) {
+record VerifiedRewards(AutoValues recipe, Consumer<RunException> undecided) {
     private static final String VERIFIERS = "verifiers";
 
     /** What a method's query writes for the score that labels a rollout of the latest phase without such a query. */
@@ -88,9 +91,10 @@ record VerifiedRewards(AutoValues recipe) {
             return choices.verifiers();
         }
         if (choices.graders().size() != 1 && phase.rewards().size() > 1) {
-            throw RunException.input(
+            undecided.accept(RunException.input(
                     "Cannot infer which of the rewards %s of %s says whether a completion is correct (%s)",
-                    String.join(", ", phase.rewards().keySet()), phase(index), advice);
+                    String.join(", ", phase.rewards().keySet()), phase(index), advice));
+            return List.of();
         }
         return choices.graders();
     }
