@@ -1,12 +1,14 @@
 package org.waggle.driver.dataset.format;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -196,8 +198,9 @@ record AnswerChoices(List<String> texts, List<String> labels) {
             return numbered(row, key);
         }
         String label = key.replaceFirst("^\\(?(\\w)[.)]$", "$1").toLowerCase(Locale.ROOT);
-        int letter =
-                labels.contains(label) ? labels.indexOf(label) : label.matches("[a-z]") ? label.charAt(0) - 'a' : -1;
+        int letter = labels.contains(label)
+                ? labels.indexOf(label)
+                : label.matches("[a-z]") ? filled(row, label.charAt(0) - 'a') : -1;
         boolean isLetter = letter >= 0 && letter < texts.size() && !(key.equals(label) && texts.contains(key));
         return isLetter ? letter : texts.indexOf(key);
     }
@@ -205,7 +208,7 @@ record AnswerChoices(List<String> texts, List<String> labels) {
     private int numbered(RoleValues row, String key) throws BadRow {
         for (int first = 0; first <= 1; first++) {
             if (row.settings().columns().containsKey(NUMBERED_FROM + first)) {
-                return Integer.parseInt(key) - first;
+                return filled(row, Integer.parseInt(key) - first);
             }
         }
         int index = byConvention(row, key);
@@ -224,7 +227,7 @@ record AnswerChoices(List<String> texts, List<String> labels) {
     }
 
     private int byConvention(RoleValues row, String key) throws BadRow {
-        int index = Integer.parseInt(key);
+        int index = filled(row, Integer.parseInt(key));
         // A class label counts from 0 even beside columns sol1 and sol2, as in PIQA.
         if (row.column(RowTask.ANSWER).equalsIgnoreCase(RowTask.LABEL)) {
             return index;
@@ -245,6 +248,20 @@ record AnswerChoices(List<String> texts, List<String> labels) {
                     row.column(RowTask.ANSWER), key);
         }
         return byText;
+    }
+
+    /** Returns a choice's position once the empty columns are left out, or -1 if it is a gap between others. */
+    private static int filled(RoleValues row, int position) throws BadRow {
+        List<Boolean> empty = new ArrayList<>();
+        for (String role : new TreeSet<>(row.settings().columns().keySet())) {
+            if (role.startsWith(RowTask.CHOICE)) {
+                empty.add(RowValues.isEmpty(row.value(role)));
+            }
+        }
+        if (position < 0 || (position < empty.lastIndexOf(false) && empty.get(position))) {
+            return -1;
+        }
+        return position - Collections.frequency(empty.subList(0, Math.min(position, empty.size())), true);
     }
 
     private static String letter(int index) {

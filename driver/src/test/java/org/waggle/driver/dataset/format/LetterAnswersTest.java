@@ -65,6 +65,20 @@ class LetterAnswersTest {
     }
 
     @Test
+    void anEmptyChoiceDoesNotShiftTheAnswer() throws Exception {
+        String gap = "'option1':'Red','option2':null,'option3':'Blue','option4':'Green'";
+        String whole = gap.replace("null", "'Tan'");
+        AutoMap<String> detected = new AutoMap<>();
+        detected.putAll(DatasetFormats.roles(new Schema().add(row(whole, "1")).add(row(whole, "4")), "data"));
+        RowProblem reader = new RowProblem(Settings.of(detected), true, true);
+
+        assertThat(reader.of(row(gap, "3")).prompt()).contains("B. Blue");
+        assertThat(reader.of(row(gap, "3")).answer()).isEqualTo("B");
+        assertThat(reader.of(row(gap, "D")).answer()).isEqualTo("C");
+        assertThatThrownBy(() -> reader.of(row(gap, "2"))).hasMessageContaining("one of the 3 choices");
+    }
+
+    @Test
     void aLetterIsOtherwiseALabel() throws Exception {
         assertThat(readBeside("C", LETTERED)).isEqualTo("A");
         assertThat(readBeside("C", "'option1':'oak','option2':'tin','option3':'ash'"))
