@@ -96,6 +96,12 @@ class LearnedQuestionsIT {
         assertThat(scored(twice, rows)).containsExactly(60, 61);
         Files.writeString(origin, "viewfs:" + first);
         assertThat(scored(twice, rows)).containsExactly(58, 59, 60, 61);
+        // A stage of an earlier release has only its Params.
+        Files.delete(origin);
+        Files.writeString(
+                Files.createDirectory(Path.of(twice, "metadata")).resolve("part-00000"),
+                "{\"paramMap\": {\"source\": \"%s\"}}".formatted(first));
+        assertThat(scored(twice, rows)).containsExactly(60, 61);
     }
 
     @Test

@@ -24,6 +24,8 @@ import org.waggle.executor.model.RunFolders;
 
 /** Follows a model back through the runs that trained it. Their recipes may name classes that are missing here. */
 record RunLineage(Storage storage) {
+    private static final String PARAMS = "metadata/part-00000";
+
     /**
      * Returns the readable snapshots that the models' runs, and those that they continued from, have trained on.
      *
@@ -72,8 +74,15 @@ record RunLineage(Storage storage) {
         String own = named.toString()
                 .substring(
                         0, named.toString().length() - named.toUri().getPath().length());
-        return Stream.of(named, new Path(named, RunFolders.OF_STAGE))
-                .map(folder -> new ModelOrigin(storage, folder).read())
+        Stream<String> records = Stream.of(named, new Path(named, RunFolders.OF_STAGE))
+                .map(folder -> new ModelOrigin(storage, folder).read());
+        // A stage of an earlier release names its source only in its Params.
+        Path stage = named.getName().equals(RunFolders.OF_STAGE) ? named.getParent() : named;
+        return Stream.concat(
+                        records,
+                        Stream.of(json(new Path(stage, PARAMS))
+                                .at("/paramMap/source")
+                                .asText()))
                 .filter(earlier -> earlier.matches("(?s)(%s|file:(//)?)?/[^/].*".formatted(Pattern.quote(own))))
                 .limit(1)
                 .toList();
