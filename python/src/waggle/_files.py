@@ -33,5 +33,6 @@ def table_or_files(table: object, prompts: str, *, exact: bool, splits: Literal[
     if frame is None:
         with translated():
             lines = call(spark, "tables.json", path, prompts, splits).collect()
-        frame = call(spark, "tables.withImageFolder", path, data_frame([json.loads(line) for (line,) in lines], exact=exact))
+        rows = data_frame([json.loads(line) for (line,) in lines], exact=exact)
+        frame = call(spark, "tables.withImageFolder", path, splits, rows)
     return frame

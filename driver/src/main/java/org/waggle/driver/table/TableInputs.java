@@ -12,11 +12,13 @@ import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.types.ArrayType;
+import org.apache.spark.sql.types.StructType;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.driver.dataset.format.InferenceRows;
 import org.waggle.driver.dataset.label.LabelType;
 import org.waggle.driver.dataset.reader.RowDecoder;
+import org.waggle.driver.dataset.source.MediaReferences;
 import org.waggle.driver.dataset.source.Source;
 import org.waggle.driver.dataset.source.TableSchemaInference;
 import org.waggle.driver.dataset.validation.RequiredColumns;
@@ -96,6 +98,13 @@ record TableInputs(
                 .filter(column -> roles.entrySet().stream()
                         .noneMatch(
                                 role -> TableRoles.isPrompt(role.getKey()) && table.areSame(role.getValue(), column)));
+    }
+
+    /** Returns the columns of a result, which tell the data's folder only if rewards may need it for images. */
+    StructType passedOn(StructType result) {
+        return readsImages(model) || imageColumn(table, Map.of()).isPresent()
+                ? result
+                : MediaReferences.withoutNotes(result);
     }
 
     private static boolean hasTemplate(InferenceModel model) {

@@ -19,6 +19,7 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.functions;
 import org.apache.spark.sql.types.Metadata;
 import org.apache.spark.sql.types.MetadataBuilder;
+import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.failure.FailureKind;
@@ -95,6 +96,21 @@ public final class MediaReferences implements Serializable {
                 .putString(FOLDER, root)
                 .putString(FILE, areTogether ? paths.get(0).toUri().toString() : "")
                 .build();
+    }
+
+    /** Returns columns without what {@link #notedIn} has recorded, which a table written from them would show. */
+    public static StructType withoutNotes(StructType columns) {
+        return new StructType(Stream.of(columns.fields())
+                .map(field -> new StructField(
+                        field.name(),
+                        field.dataType(),
+                        field.nullable(),
+                        new MetadataBuilder()
+                                .withMetadata(field.metadata())
+                                .remove(FOLDER)
+                                .remove(FILE)
+                                .build()))
+                .toArray(StructField[]::new));
     }
 
     /**

@@ -49,8 +49,8 @@ record TableCalls(Caller caller) {
         return new FileRows(caller.spark(), path, FileRows.Splits.valueOf(splits)).json(prompts);
     }
 
-    Dataset<Row> withImageFolder(String path, Dataset<Row> rows) {
-        return new FileRows(caller.spark(), path).withImageFolder(rows);
+    Dataset<Row> withImageFolder(String path, String splits, Dataset<Row> rows) {
+        return new FileRows(caller.spark(), path, FileRows.Splits.valueOf(splits)).withImageFolder(rows);
     }
 
     /** Opens {@link ExampleTokens}, and returns its EOS token. */
