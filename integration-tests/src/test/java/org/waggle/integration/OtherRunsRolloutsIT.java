@@ -68,6 +68,25 @@ class OtherRunsRolloutsIT {
     }
 
     @Test
+    void completionsThatWereCutOffAreNotImitatedIfTheQueryRewritesThem() throws IOException {
+        String table = rollouts("a", NO_CHAT, "note");
+        for (String sql : List.of(
+                "SELECT prompt, upper(completion) AS completion FROM %s",
+                "WITH r AS (SELECT * FROM %s) SELECT a.prompt, upper(b.completion) AS completion FROM r a JOIN r b USING (prompt)",
+                "SELECT a.prompt, b.completion FROM %1$s a, LATERAL (SELECT upper(completion) AS completion FROM %1$s WHERE prompt = a.prompt) b")) {
+            assertThat(shown("sft", sql, table)).as(sql).contains("4 to train on");
+        }
+    }
+
+    @Test
+    void aCompletionThatWasCutOffMayBeRejectedButNotChosen() throws IOException {
+        String sql = "SELECT a.prompt, upper(a.completion) AS chosen, b.completion AS rejected FROM %1$s a"
+                + " JOIN %1$s b ON b.prompt = 'Add 0.'";
+
+        assertThat(shown("dpo", sql, rollouts("a", NO_CHAT, "note"))).contains("4 to train on");
+    }
+
+    @Test
     void aCachedDataFrameIsGuardedToo() throws IOException {
         Dataset<Row> rows = SharedSpark.session()
                 .sql("SELECT prompt, completion FROM " + rollouts("a", NO_CHAT, "note"))

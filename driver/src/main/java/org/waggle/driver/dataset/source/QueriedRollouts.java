@@ -1,24 +1,26 @@
 package org.waggle.driver.dataset.source;
 
 import static org.apache.spark.sql.functions.col;
-import static org.apache.spark.sql.functions.expr;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Encoder;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.SubqueryExpression;
 import org.apache.spark.sql.catalyst.parser.ParseException;
 import org.apache.spark.sql.catalyst.plans.logical.Filter;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.execution.CommandExecutionMode;
-import org.apache.spark.sql.execution.SparkPlan;
+import org.apache.spark.sql.execution.QueryExecution;
 import org.apache.spark.sql.execution.datasources.HadoopFsRelation;
 import org.apache.spark.sql.execution.datasources.LogicalRelation;
 import org.apache.spark.sql.types.StringType;
@@ -44,6 +46,8 @@ public record QueriedRollouts(Table task, Dataset<Row> rows, Dataset<Row> stored
     private static final String STOP_REASON = "stop_reason";
     private static final Set<String> COLUMNS =
             Set.of(RowTask.PROMPT, RowTask.CHAT, RowTask.COMPLETION, STOP_REASON, "trained", "extra");
+
+    private static final String IS_CUT = "stop_reason <=> 'length'";
 
     /** The untrained tokens of an episode are the observations between its turns. */
     private static final String HAS_TURNS = "map_contains_key(extra, 'episode') AND array_contains(trained, false)";
@@ -102,7 +106,7 @@ public record QueriedRollouts(Table task, Dataset<Row> rows, Dataset<Row> stored
         if (losesConversations()) {
             warnings.add(withoutChat(ANY_QUERY));
         }
-        Dataset<Row> kept = rows;
+        List<Attribute> whole = new ArrayList<>();
         // A phase of preferences may reject a completion that is not whole.
         for (String role : List.of(RowTask.COMPLETION, RowTask.CHOSEN)) {
             Optional<Column> imitated = text(role).filter(any -> phases.stream().anyMatch(Query::imitates));
@@ -114,18 +118,30 @@ public record QueriedRollouts(Table task, Dataset<Row> rows, Dataset<Row> stored
                 warnings.add(ofLastTurns(ANY_QUERY));
             }
             if (!task.sql().contains(Query.KEEPS_CUT) && !sources.contains(STOP_REASON)) {
-                kept = kept.join(cut(), imitated.orElseThrow().equalTo(col("waggle_cut")), "left_anti");
+                read(imitated.orElseThrow())
+                        .filter(used -> used.name().equals(RowTask.COMPLETION))
+                        .forEach(whole::add);
             }
         }
         return new DataOrigin.Rows(
-                kept, Optional.empty(), warnings.stream().distinct().toList());
+                withoutCut(whole),
+                Optional.empty(),
+                warnings.stream().distinct().toList());
     }
 
-    /** Returns the texts that were sampled only as completions that a limit cut off. */
-    private Dataset<Row> cut() {
-        return stored.groupBy(col(RowTask.COMPLETION).as("waggle_cut"))
-                .agg(expr("bool_and(stop_reason = 'length')").as("waggle_is_cut"))
-                .where("waggle_is_cut");
+    /**
+     * Returns the table as it is computed without the rollouts that a limit cut off. The other side of a join keeps
+     * them, as the rejected completions of pairs.
+     *
+     * @param imitated the columns of completions that must be whole
+     */
+    private Dataset<Row> withoutCut(List<Attribute> imitated) {
+        if (imitated.isEmpty() || stored.where(IS_CUT).isEmpty()) {
+            return rows;
+        }
+        // A column that comes from a subquery, or from a copy of a WITH table, may belong to any of the rollouts.
+        boolean areTraced = imitated.stream().allMatch(column -> isOf(leaves(), column));
+        return narrowed("NOT " + IS_CUT, leaf -> !areTraced || imitated.stream().anyMatch(leaf.outputSet()::contains));
     }
 
     /** A query drops the conversations on purpose with {@code '' AS chat}. */
@@ -139,15 +155,16 @@ public record QueriedRollouts(Table task, Dataset<Row> rows, Dataset<Row> stored
 
     /** Returns whether the table still has a row if it is computed from only the rollouts that meet a condition. */
     private boolean selectsAny(String condition) {
-        if (stored.where(condition).isEmpty()) {
-            return false;
-        }
-        Expression test = parsed(condition);
-        SparkPlan narrowed = rows.sparkSession()
-                .sessionState()
-                .executePlan(narrowed(rows.queryExecution().analyzed(), test), CommandExecutionMode.ALL())
-                .executedPlan();
-        return narrowed.executeTake(1).length > 0;
+        return !stored.where(condition).isEmpty()
+                && !narrowed(condition, leaves()::contains).isEmpty();
+    }
+
+    private List<LogicalPlan> leaves() {
+        return SparkTypes.list(rows.queryExecution().analyzed().collectLeaves());
+    }
+
+    private static boolean isOf(List<LogicalPlan> leaves, Attribute column) {
+        return leaves.stream().anyMatch(leaf -> leaf.outputSet().contains(column));
     }
 
     private Expression parsed(String condition) {
@@ -158,8 +175,36 @@ public record QueriedRollouts(Table task, Dataset<Row> rows, Dataset<Row> stored
         }
     }
 
-    private static LogicalPlan narrowed(LogicalPlan plan, Expression test) {
-        return rollouts(plan).isPresent() ? new Filter(test, plan) : plan.mapChildren(child -> narrowed(child, test));
+    /** Returns the table as it is computed if the chosen reads of rollouts give only those that meet a condition. */
+    @SuppressWarnings("unchecked")
+    private Dataset<Row> narrowed(String condition, Predicate<LogicalPlan> isChosen) {
+        QueryExecution query = rows.sparkSession()
+                .sessionState()
+                .executePlan(
+                        narrowed(rows.queryExecution().analyzed(), parsed(condition), isChosen),
+                        CommandExecutionMode.ALL());
+        try {
+            // Spark 3.5 and 4 have this constructor in different classes.
+            return rows.getClass()
+                    .getConstructor(QueryExecution.class, Encoder.class)
+                    .newInstance(query, rows.encoder());
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static LogicalPlan narrowed(LogicalPlan plan, Expression test, Predicate<LogicalPlan> isChosen) {
+        if (rollouts(plan).isPresent()) {
+            return isChosen.test(plan) ? new Filter(test, plan) : plan;
+        }
+        LogicalPlan below = plan.mapChildren(child -> narrowed(child, test, isChosen));
+        return below.mapExpressions(value -> narrowed(value, test, isChosen));
+    }
+
+    private static Expression narrowed(Expression value, Expression test, Predicate<LogicalPlan> isChosen) {
+        return value instanceof SubqueryExpression inner
+                ? inner.withNewPlan(narrowed(inner.plan(), test, isChosen))
+                : value.mapChildren(child -> narrowed(child, test, isChosen));
     }
 
     private Optional<Column> text(String role) {
@@ -170,8 +215,12 @@ public record QueriedRollouts(Table task, Dataset<Row> rows, Dataset<Row> stored
                 .map(field -> col(RowColumns.quoted(field.name())));
     }
 
-    /** Returns the columns of the rollouts that decide a column's values, or which rows there are. */
     private Set<String> sources(Column column) {
+        return read(column).map(Attribute::name).collect(Collectors.toSet());
+    }
+
+    /** Returns the columns of the rollouts that decide a column's values, or which rows there are. */
+    private Stream<Attribute> read(Column column) {
         // A DataFrame's own optimized plan would end at a cache.
         LogicalPlan pruned = rows.sparkSession()
                 .sessionState()
@@ -180,11 +229,7 @@ public record QueriedRollouts(Table task, Dataset<Row> rows, Dataset<Row> stored
         List<LogicalPlan> leaves = SparkTypes.list(pruned.collectLeaves()).stream()
                 .filter(leaf -> rollouts(leaf).isPresent())
                 .toList();
-        return references(pruned)
-                .filter(used ->
-                        leaves.stream().anyMatch(leaf -> leaf.outputSet().contains(used)))
-                .map(Attribute::name)
-                .collect(Collectors.toSet());
+        return references(pruned).filter(used -> isOf(leaves, used));
     }
 
     private static Stream<Attribute> references(LogicalPlan plan) {
