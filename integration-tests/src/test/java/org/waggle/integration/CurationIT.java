@@ -129,6 +129,27 @@ class CurationIT {
     }
 
     @Test
+    void pairsThatAskAQuestionOfTheHeldOutOrTestFilesAreDropped() throws IOException {
+        String row = "{\"system\": \"%s\", \"prompt\": \"q%d\", \"chosen\": \"r\", \"rejected\": \"x\"}";
+        Path data = Files.createDirectory(folder.resolve("prefs"));
+        Files.write(
+                data.resolve("train.jsonl"),
+                List.of(row.formatted("Brief", 1), row.formatted("Brief", 2), row.formatted("Brief", 3)));
+        Files.writeString(data.resolve("validation.jsonl"), row.formatted("Brief", 1));
+        Files.writeString(data.resolve("test.jsonl"), row.formatted("Kind", 3));
+
+        Curated curated = Curated.run(data.toString(), folder.resolve("out"), "--reward", votes("r"));
+
+        assertThat(curated.rows("kept"))
+                .extracting(kept -> kept.path("prompt").asText())
+                .containsExactly("q2");
+        assertThat(curated.rows("dropped"))
+                .extracting(dropped -> dropped.at("/curation/reason").asText())
+                .hasSize(2)
+                .containsOnly("the held-out or test data ask the same question");
+    }
+
+    @Test
     void rowsThatAreMarkedAsHeldOutKeepTheirLabels() throws IOException {
         String row = "{\"prompt\": \"q%d\", \"chosen\": \"x\", \"rejected\": \"r\", \"split\": \"%s\"}";
         Path data = Files.write(

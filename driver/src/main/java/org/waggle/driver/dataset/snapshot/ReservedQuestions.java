@@ -4,6 +4,8 @@ import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.function.FlatMapFunction;
 import org.apache.spark.api.java.function.MapFunction;
@@ -33,7 +35,27 @@ import org.waggle.executor.prompt.task.RowTask;
  *
  * @param trained the snapshot's training data
  */
-record ReservedQuestions(Snapshot snapshot, DataOrigin trained) {
+public record ReservedQuestions(Snapshot snapshot, DataOrigin trained) {
+    /**
+     * Returns a serializable test of whether a raw row of the training data asks what separate held-out or test data
+     * ask.
+     */
+    public Predicate<Row> areAskedBy(Source source) {
+        RowTask settings = snapshot.settings();
+        Optional<Dataset<Row>> reserved = Stream.concat(
+                        snapshot.origins().heldOut(settings).stream(), snapshot.origins().otherTests(settings).stream())
+                .map(set -> read(snapshot, set, RowValidator::asked))
+                .reduce(Dataset::union);
+        if (reserved.isEmpty()) {
+            return (Predicate<Row> & Serializable) row -> false;
+        }
+        QuestionSet shared =
+                Questions.shared(asked(source, snapshot, trained, RowSample.ALL, RowValidator::asked), reserved.get());
+        RowValidator validator = snapshot.validator(source, trained, true, 1);
+        return (Predicate<Row> & Serializable)
+                row -> validator.asked(row).filter(shared::contains).isPresent();
+    }
+
     /** Returns validated rows, of which the training rows that ask such a question are dropped. */
     Dataset<Row> removedFrom(Dataset<Row> rows) {
         if (!(snapshot.settings().preprocessing() instanceof Preprocessing.Standard)) {

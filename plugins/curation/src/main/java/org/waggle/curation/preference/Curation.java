@@ -126,7 +126,7 @@ public record Curation(RowTask data, Criteria criteria, boolean flips, int revie
         if (evidence.isEmpty()) {
             throw RunException.input(
                     "Cannot curate data %s: no pair has a score (%s)",
-                    data.path(), firstFailure(scored).orElse("it has no rows"));
+                    data.path(), firstFailure(scored).orElse("it has no rows to train on"));
         }
         return criteria instanceof Criteria.Strength shares
                 ? new StrengthRule(quantile(evidence, shares.flipShare()), quantile(evidence, shares.softenShare()))

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.StreamSupport;
 import org.apache.spark.api.java.function.MapPartitionsFunction;
 import org.apache.spark.sql.Row;
@@ -30,9 +31,15 @@ import org.waggle.executor.prompt.task.RowTask;
  * Reads preference pairs into the schema {@link Rows#READ}, and validates them as training does.
  *
  * @param hasTemplate whether the rewards read conversations
+ * @param isReserved whether a raw row is {@link Rows#RESERVED}
  */
 record PairReader(
-        RowTask settings, RowDecoder decoder, RequiredColumns required, boolean hasTemplate, SerializableStorage hadoop)
+        RowTask settings,
+        RowDecoder decoder,
+        RequiredColumns required,
+        boolean hasTemplate,
+        SerializableStorage hadoop,
+        Predicate<Row> isReserved)
         implements MapPartitionsFunction<Row, Row> {
     @Override
     public Iterator<Row> call(Iterator<Row> rows) {
@@ -50,14 +57,14 @@ record PairReader(
         try {
             columns = decoder.decode(row);
             problem(columns, decoder.typed(row));
-            return RowFactory.create(columns.toString(), decoder.typed(row).toString(), null);
+            return RowFactory.create(columns.toString(), decoder.typed(row).toString(), null, isReserved.test(row));
         } catch (BadRow e) {
             if (settings.invalid() == BadRowAction.REFUSE && !(e instanceof NoPreference)) {
                 throw RunException.input(
                         "Invalid row: %s: %s (fix it, or pass the data as {path: …, invalid: drop})",
                         location.of(row), e.reason());
             }
-            return RowFactory.create(columns.toString(), "{}", e.reason());
+            return RowFactory.create(columns.toString(), "{}", e.reason(), false);
         }
     }
 

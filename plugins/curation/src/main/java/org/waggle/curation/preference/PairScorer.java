@@ -62,12 +62,18 @@ record PairScorer(PairReader reader, List<ScoreWorker> rewards, VerifiedBroadcas
     }
 
     private boolean isScored(Row row) {
-        return Rows.isValid(row) && !(obeysMarks && reader.isMarked(row));
+        return Rows.isValid(row) && !isHeldOut(row) && !row.<Boolean>getAs(Rows.RESERVED);
+    }
+
+    private boolean isHeldOut(Row row) {
+        return obeysMarks && reader.isMarked(row);
     }
 
     private Row unscored(Row row) {
         boolean isValid = Rows.isValid(row);
-        Double label = isValid ? reader.preference(reader.problem(row)).probability() : null;
+        Double label = isValid && isHeldOut(row)
+                ? reader.preference(reader.problem(row)).probability()
+                : null;
         return RowFactory.create(row.getAs(Rows.COLUMNS), isValid, row.getAs(Rows.FAILURE), null, label);
     }
 

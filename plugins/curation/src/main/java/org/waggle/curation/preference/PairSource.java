@@ -10,6 +10,9 @@ import org.apache.spark.sql.SparkSession;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.snapshot.ReservedQuestions;
+import org.waggle.driver.dataset.snapshot.Snapshot;
+import org.waggle.driver.dataset.source.DataOrigin;
 import org.waggle.driver.dataset.source.DataOrigins;
 import org.waggle.driver.dataset.source.Source;
 import org.waggle.driver.dataset.validation.RequiredColumns;
@@ -35,17 +38,16 @@ record PairSource(Dataset<Row> rows, PairReader reader) {
         Storage storage = HadoopSettings.storage(spark);
         RequiredColumns required = RequiredColumns.of(data, rewards);
         boolean isTyped = required.consumers().selection() == Source.Selection.ALL_TYPED;
-        Source source = Source.open(
-                session,
-                data,
-                new DataOrigins(session, storage).all(data),
-                isTyped ? Source.Selection.ALL_TYPED : Source.Selection.ALL);
+        DataOrigin origin = new DataOrigins(session, storage).all(data);
+        Source source = Source.open(session, data, origin, isTyped ? Source.Selection.ALL_TYPED : Source.Selection.ALL);
         PairReader reader = new PairReader(
                 data,
                 source.decoder(),
                 required,
                 readsConversations,
-                new SerializableStorage(HadoopSettings.of(spark)));
+                new SerializableStorage(HadoopSettings.of(spark)),
+                new ReservedQuestions(new Snapshot(spark, data, null, RequiredColumns.NONE), origin)
+                        .areAskedBy(source));
         return new PairSource(source.rows().mapPartitions(reader, Encoders.row(Rows.READ)), reader);
     }
 }

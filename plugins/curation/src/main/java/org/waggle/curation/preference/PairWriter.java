@@ -82,7 +82,7 @@ record PairWriter(Rule rule, PairColumns columns, boolean flips, String folder, 
         Row evidence = scored.getAs(Rows.EVIDENCE);
         if (evidence != null) {
             Evidence.of(evidence).margins().forEach(audit::put);
-        } else if (decision.action() == Action.DROPPED) {
+        } else if (scored.getAs(Rows.FAILURE) != null) {
             audit.put("error", scored.<String>getAs(Rows.FAILURE));
         }
         new TreeMap<>(decision.targets()).forEach(audit::put);
@@ -97,10 +97,14 @@ record PairWriter(Rule rule, PairColumns columns, boolean flips, String folder, 
         if (heldOut != null) {
             return new Decision(Action.KEPT, "the row is held out", rule.unchanged(heldOut));
         }
-        Row evidence = scored.getAs(Rows.EVIDENCE);
-        if (evidence == null) {
+        if (scored.getAs(Rows.FAILURE) != null) {
             boolean isValid = scored.<Boolean>getAs(Rows.VALID);
             return new Decision(Action.DROPPED, isValid ? "a reward failed" : "the row is invalid, tied or empty");
+        }
+        Row evidence = scored.getAs(Rows.EVIDENCE);
+        if (evidence == null) {
+            // The kept rows are trained on without those data, so training could no longer leave this one out.
+            return new Decision(Action.DROPPED, "the held-out or test data ask the same question");
         }
         Decision decision = rule.decide(Evidence.of(evidence));
         return flips ? decision : decision.withoutFlip();

@@ -21,7 +21,7 @@ final class Rows {
     /** Why the row is invalid or has no score; otherwise null. */
     static final String FAILURE = "failure";
 
-    /** The column of a pair's {@link Evidence}; null if the pair is invalid, held out or has no score. */
+    /** The column of a pair's {@link Evidence}; null if the pair is invalid, held out, reserved or has no score. */
     static final String EVIDENCE = "evidence";
 
     /** Column that is true if the row is a valid pair. */
@@ -30,8 +30,14 @@ final class Rows {
     /** The probability of a held-out pair's label, which no reward has seen; null for other rows. */
     static final String HELD_OUT = "held_out";
 
-    static final StructType READ =
-            new StructType().add(COLUMNS, "STRING").add(TYPED, "STRING").add(FAILURE, "STRING");
+    /** Column that is true if a valid pair asks a question of the separate held-out or test data. */
+    static final String RESERVED = "reserved";
+
+    static final StructType READ = new StructType()
+            .add(COLUMNS, "STRING")
+            .add(TYPED, "STRING")
+            .add(FAILURE, "STRING")
+            .add(RESERVED, "BOOLEAN");
 
     static final StructType SCORED = new StructType()
             .add(COLUMNS, "STRING")
