@@ -32,7 +32,8 @@ import org.waggle.executor.score.reward.math.MathAnswer;
  * continuous reward.
  *
  * <p>The score is 0 if no decimal number in the range of a double can be extracted, or if that number is denied, is
- * only a bound, or is part of a formula, a range or a list. Commas or spaces may separate thousands.
+ * only a bound, or is part of a formula, a range or a list. With partial credit, which guides a model that cannot yet
+ * write an answer, the last term of {@code 3+4} counts. Commas or spaces may separate thousands.
  */
 @Doc("Compares the completion with the ground truth as decimal numbers. A completion without a number scores" + " 0.")
 public record Numeric(
@@ -137,7 +138,7 @@ public record Numeric(
     }
 
     /** Returns the number that a text states as its answer, as {@code math} reads it, or else its last number. */
-    private static String last(String text) {
+    private String last(String text) {
         String pointed =
                 DECIMAL_COMMA.matcher(LATEX_COMMA.matcher(text).replaceAll("")).replaceAll("$1.");
         String signed = BEFORE_CURRENCY.matcher(pointed).replaceAll("$1-");
@@ -156,12 +157,13 @@ public record Numeric(
                         .orElse("");
     }
 
-    private static String lastNumber(String signed) {
+    private String lastNumber(String signed) {
         return NUMBER.matcher(signed)
                 .results()
                 .reduce((earlier, later) -> later)
                 .filter(number -> !isExcluded(signed, number))
-                .filter(number -> !isPart(signed, number))
+                .filter(number ->
+                        !isPart(signed, number) || (partialCredit && signed.startsWith("+", number.start() - 1)))
                 .map(MatchResult::group)
                 .orElse("");
     }

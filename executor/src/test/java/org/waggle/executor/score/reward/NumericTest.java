@@ -71,6 +71,9 @@ class NumericTest {
         assertThat(score(last, "-5", "The answer is -5")).isEqualTo(1);
         assertThat(score(last, "5", "5, as 2 + 3")).isZero();
         assertThat(score(last, "5", "five or so")).isZero();
+        assertThat(score(last, "4", "3+4")).isZero();
+        assertThat(score(new Numeric(0, true, Numeric.Reading.LAST, UnfinishedReasoning.ZERO), "4", "3+4"))
+                .isOne();
     }
 
     @ParameterizedTest
