@@ -72,7 +72,7 @@ def test_a_saved_stage_lacks_the_secrets_of_its_reward_and_environment(model, tm
 
     assert holders(tmp_path, SECRET) == []
     assert stage.getOrDefault(stage.reward()) == remote
-    assert waggle.Model.load(tmp_path / "stage").transform(ROWS[:1], max_tokens=1).count() == 1
+    assert waggle.Model.load(tmp_path / "stage").transform(ROWS[:1], max_tokens=1, environment="none").count() == 1
 
 
 def test_a_trl_script_saves_neither_rows_nor_secrets(tmp_path):
