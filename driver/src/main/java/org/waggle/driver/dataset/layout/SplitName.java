@@ -62,7 +62,10 @@ public record SplitName(String name) {
                 of(PARTITION.matcher(path).replaceAll(folder -> otherKeys.contains(folder.group(1)) ? "" : "$0"));
     }
 
-    /** Reads the split from a relative path: a shard's prefix, else the innermost folder, else the file name. */
+    /**
+     * Reads the split from a relative path: a shard's prefix, else a file named only as a held-out split, else the
+     * innermost folder, else the file name.
+     */
     public static SplitName of(String path) {
         Matcher shard = SHARD.matcher(path);
         boolean isShard = shard.find();
@@ -71,7 +74,10 @@ public record SplitName(String name) {
         }
         List<String> parts = new ArrayList<>(List.of(path.split("/", -1)));
         Collections.reverse(parts);
-        Collections.rotate(parts, -1);
+        // A folder such as training_data may hold the files of all splits.
+        if (!namesOnlyHeldOutSplit(parts.get(0))) {
+            Collections.rotate(parts, -1);
+        }
         for (String part : parts) {
             Optional<Kind> kind = kind(part);
             if (kind.isPresent()) {
@@ -81,6 +87,13 @@ public record SplitName(String name) {
             }
         }
         return new SplitName("");
+    }
+
+    private static boolean namesOnlyHeldOutSplit(String file) {
+        SplitName stem = new SplitName(file.replaceFirst("\\..*", ""));
+        return stem.name.matches("\\D+")
+                && stem.isHeldOut()
+                && stem.otherWords().isEmpty();
     }
 
     /** Returns the kind of this split; empty if its name is not a conventional one. */

@@ -47,6 +47,7 @@ class FolderLayoutTest {
         data/train#.parquet data/test#.parquet dataset_infos.json README.md | data/train#.parquet | data/test#.parquet
         train.jsonl dev.jsonl test.jsonl extra.jsonl | train.jsonl | dev.jsonl
         sums_train1.csv sums_train2.tsv sums-Test.csv | sums_train1.csv sums_train2.tsv | sums-Test.csv
+        training_data/train.jsonl training_data/val.jsonl | training_data/train.jsonl | training_data/val.jsonl
         train/a.jsonl train/test_cases.jsonl test/a.jsonl | train/a.jsonl train/test_cases.jsonl | test/a.jsonl
         contest.jsonl latest.jsonl eval.jsonl | contest.jsonl latest.jsonl | eval.jsonl
         domain=hotel/a.csv domain=train/a.csv | domain=hotel/a.csv domain=train/a.csv | ''
