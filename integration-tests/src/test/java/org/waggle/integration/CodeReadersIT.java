@@ -83,6 +83,20 @@ class CodeReadersIT {
                 .isEmpty();
     }
 
+    @Test
+    void marksOfTestRowsStopARunAlthoughItsEnvironmentGetsThem() throws IOException {
+        String task =
+                data.file("a.jsonl", "{'prompt':'Play 1.','usage':'train'}", "{'prompt':'Play 2.','usage':'test'}");
+
+        data.shown(
+                task,
+                GRPO,
+                "task.held-out=marked",
+                "environment={type: trl, file: '%s', factory: Game}".formatted(code("", "", "0")));
+
+        assertThat(data.refusals()).singleElement().asString().contains("usage", "seems to mark splits");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         ''         | 0                          | 1

@@ -16,12 +16,12 @@ record SplitMarks(HeldOut rule) {
     private static final Pattern DOUBTFUL_FLAG =
             Pattern.compile("(?i)(is|in)[-_ ]?(training|dev)|(train|test)(ing)?|val(idation)?|eval(uation)?");
 
-    Optional<Warning> stop(List<ColumnContent> unread) {
+    Optional<Warning> stop(List<ColumnContent> columns) {
         String remedy = rule instanceof HeldOut.Marked
                 ? "to hold some out, mark them as test in a column named split; to train on all, use "
                         + Term.SET.of("task.held-out=" + Split.HELD_OUT_SHARE)
                 : "select the training rows; to train on all, remove the column or set task.columns";
-        return unread.stream()
+        return columns.stream()
                 .filter(column -> !rule.splitsByHash() && column.varies() && marksSplits(column))
                 .findFirst()
                 .map(column ->

@@ -69,10 +69,9 @@ public record UnreadColumns(
                 .toList();
     }
 
-    /** Returns a refusal if a column seems to mark rows as tests that would be trained on. */
+    /** Returns a refusal if a column seems to mark rows as tests that would be trained on, even if code reads it. */
     public Optional<Warning> splits(ColumnSurvey survey) {
-        return new SplitMarks(settings.heldOut())
-                .stop(survey.contents().stream().filter(this::hasNoUse).toList());
+        return new SplitMarks(settings.heldOut()).stop(survey.contents());
     }
 
     /** Only the rows show whether a column of media is empty, as it is in many datasets of text. */
@@ -89,12 +88,10 @@ public record UnreadColumns(
     }
 
     boolean isUnread(ColumnContent column) {
-        return hasNoUse(column) && !settings.heldOut().readsColumn(ColumnPath.root(column.path()));
-    }
-
-    /** Whether nothing reads a column, except perhaps the rule for held-out rows. */
-    private boolean hasNoUse(ColumnContent column) {
-        return !isReadElsewhere.test(column.path()) && !isReadElsewhere.test(ColumnPath.root(column.path()));
+        String root = ColumnPath.root(column.path());
+        return !isReadElsewhere.test(column.path())
+                && !isReadElsewhere.test(root)
+                && !settings.heldOut().readsColumn(root);
     }
 
     boolean imitatesDocuments() {
