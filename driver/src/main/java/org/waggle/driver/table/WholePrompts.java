@@ -109,9 +109,8 @@ record WholePrompts(TableInputs inputs, TableColumns table, InferenceModel model
                 && model.columns().containsKey(RowTask.PROMPT)
                 && !model.columns().containsKey(RowTask.SYSTEM)) {
             throw RunException.input(
-                    "Cannot infer whether column %s replaces the model's system message: the model was trained without"
-                            + " it (if it does, pass conversations; otherwise drop or rename it)",
-                    roles.get(RowTask.SYSTEM));
+                    "Cannot infer whether column system replaces the model's system message: the model was trained"
+                            + " without it (if it does, pass conversations; otherwise drop or rename it)");
         }
     }
 
