@@ -83,7 +83,7 @@ record KeptValues(BegunRun run, Optional<YamlNode> stored, Optional<YamlNode> gi
         return isKept(own, path) ? kept(own, stored.get(), path) : own;
     }
 
-    /** A series with custom columns goes on with the table that it has trained on, so they count as confirmed. */
+    /** A series with custom columns continues on the table that it has trained on, so they count as confirmed. */
     private static boolean areChosenAsBefore(YamlNode own, YamlNode then) {
         return own instanceof YamlNode.Mapping roles
                 && own.origin() == YamlNode.Origin.AUTO
