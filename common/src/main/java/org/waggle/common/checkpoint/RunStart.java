@@ -51,13 +51,37 @@ public record RunStart(Storage storage, RunFolder folder) {
         entries(folder.root()).filter(this::isWritten).forEach(storage::delete);
     }
 
+    /** Claims the folder of a run whose server ended during its start, which an earlier release did not mark. */
+    public void markInterrupted() {
+        if (holdsOnlySnapshots()) {
+            mark();
+        }
+    }
+
     /** A server of an earlier release left no mark, and the orders that it was preparing must still run. */
     private boolean holdsServersSnapshot() {
-        List<String> names = entries(folder.data()).map(Path::getName).toList();
         return storage.exists(folder.log())
-                && names.contains(MANIFEST)
-                && names.stream()
-                        .allMatch(name -> name.equals(MANIFEST) || name.matches("(train|held-out)-\\d{5}\\.parquet"));
+                && storage.exists(new Path(folder.data(), MANIFEST))
+                && holdsOnlySnapshots();
+    }
+
+    /** Whether a start has begun to write data, and no file among them is a user's. */
+    private boolean holdsOnlySnapshots() {
+        List<String> names = entries(folder.root())
+                .filter(entry ->
+                        entry.getName().startsWith(folder.data().getName()) && !isAmong(entry, folder.tables()))
+                .flatMap(this::fileNames)
+                .filter(name -> !name.startsWith(".") && !name.equals(MANIFEST))
+                .toList();
+        return (!names.isEmpty() || storage.exists(folder.tables()))
+                && names.stream().allMatch(name -> name.matches("(train|held-out)-\\d{5}(_\\d{5})?\\.parquet"));
+    }
+
+    private Stream<String> fileNames(Path entry) {
+        return storage.list(entry).stream()
+                .flatMap(found -> found.isDirectory()
+                        ? fileNames(found.getPath())
+                        : Stream.of(found.getPath().getName()));
     }
 
     private boolean isWritten(Path entry) {

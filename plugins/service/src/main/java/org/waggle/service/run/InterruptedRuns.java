@@ -11,6 +11,7 @@ import org.apache.hadoop.fs.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.checkpoint.RunStart;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.observe.status.RunProgress;
@@ -75,7 +76,11 @@ record InterruptedRuns(Storage storage, RunRecords records) {
     private Submission afterRestart(Path folder, Submission before) {
         boolean canBePrepared =
                 StoredOrder.isIn(storage, folder) && before.needs().isEmpty();
-        if (!storage.exists(new RunFolder(folder).recipe()) && !canBePrepared) {
+        boolean isPrepared = storage.exists(new RunFolder(folder).recipe());
+        if (!isPrepared) {
+            new RunStart(storage, new RunFolder(folder)).markInterrupted();
+        }
+        if (!isPrepared && !canBePrepared) {
             return before.in(
                     RunState.FAILED,
                     "The server ended before it had prepared the run, which needs its client's table or settings (submit the run again)");

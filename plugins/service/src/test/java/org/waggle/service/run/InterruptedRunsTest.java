@@ -10,6 +10,8 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.observe.status.Labels;
@@ -60,6 +62,45 @@ class InterruptedRunsTest {
                 .singleElement()
                 .extracting(Submission::submitted, Submission::overrides, Submission::labels)
                 .containsExactly(5L, List.of("@steps=3"), Labels.NONE);
+    }
+
+    private Path unpreparedWith(String files) {
+        Path folder = run(RunState.PREPARING, 1);
+        for (String name : (files + " console.log .waggle-order/order.json").split(" ", -1)) {
+            storage.makeFolder(new Path(folder, name).getParent());
+            storage.replace(new Path(folder, name), new byte[1]);
+        }
+        return folder;
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "data/train-00000.parquet data/held-out-00000.parquet",
+                "data/manifest.json data/train-00000.parquet data/sets/math/held-out-00000.parquet reward-code/a.py",
+                "data-phases/sft/train-00000.parquet",
+                "data-tables/shop/part-0.parquet"
+            })
+    void anOrderThatAnEarlierReleaseLeftHalfPreparedStartsAgain(String files) {
+        Path folder = unpreparedWith(files);
+
+        assertThat(runs.resumable(List.of(folder))).containsOnlyKeys(folder);
+        RunFolder.create(storage, folder);
+
+        assertThat(storage.list(folder))
+                .noneMatch(entry -> files.startsWith(entry.getPath().getName() + "/"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"data/train-00000-of-00001.parquet", "data/manifest.json", "data-raw.csv", "reward-code/a.py"})
+    void aRestartDoesNotClaimAUsersFiles(String file) {
+        Path folder = unpreparedWith(file);
+
+        runs.resumable(List.of(folder));
+
+        assertThatThrownBy(() -> RunFolder.create(storage, folder)).hasMessageContaining("it is not empty");
+        assertThat(storage.exists(new Path(folder, file))).isTrue();
     }
 
     @Test
