@@ -11,6 +11,11 @@ import org.waggle.common.failure.Check;
 
 /** The format in which a model receives text prompts. Conversations are always passed as chats. */
 public sealed interface PromptRecipe extends Serializable {
+    /** Returns whether the model has a system message of its own. */
+    default boolean hasSystemMessage() {
+        return this instanceof Chat chat && !chat.system().isEmpty();
+    }
+
     @Doc("Passes prompts as plain text, after the BOS token if the tokenizer has one.")
     record Plain() implements PromptRecipe {}
 

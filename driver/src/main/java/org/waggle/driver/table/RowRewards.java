@@ -35,6 +35,7 @@ import org.waggle.driver.dataset.reader.RowDecoder;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.driver.dataset.source.ClassLabels;
+import org.waggle.driver.dataset.source.LabelColumn;
 import org.waggle.driver.dataset.source.Source;
 import org.waggle.driver.dataset.validation.NamedClasses;
 import org.waggle.driver.dataset.validation.RequiredColumns;
@@ -143,11 +144,8 @@ record RowRewards(
         InferenceRows all = reading.rows(true, new PromptRecipe.Plain());
         Map<String, String> matched = new TreeMap<>(all.extract());
         matched.keySet()
-                .removeIf(role -> values.javaRDD()
-                        .filter(row -> decoder.tryDecode(row.getStruct(0))
-                                .filter(json -> all.matches(json, role))
-                                .isPresent())
-                        .isEmpty());
+                .removeIf(role ->
+                        !LabelColumn.matchesAny(values.javaRDD().map(row -> row.getStruct(0)), decoder, all, role));
         return new InferenceRows(all.prompt(), all.parts(), matched, all.hasTemplate(), all.prefills());
     }
 

@@ -21,7 +21,6 @@ import org.apache.spark.sql.types.StructType;
 import org.apache.spark.storage.StorageLevel;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.spi.Composer;
 import org.waggle.driver.dataset.validation.CodeReaders;
 import org.waggle.driver.dataset.validation.RequiredColumns;
@@ -172,8 +171,7 @@ public record TableComparison(String reward, String label, String input, List<St
         return models.stream()
                 .map(contender ->
                         instructed(contender, models, judging, columns).model().spec())
-                .filter(spec -> spec.prompts() instanceof PromptRecipe.Chat chat
-                        && !chat.system().isEmpty())
+                .filter(spec -> spec.prompts().hasSystemMessage())
                 .limit(1)
                 .toList();
     }

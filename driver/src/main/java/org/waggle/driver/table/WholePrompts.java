@@ -19,7 +19,6 @@ import org.apache.spark.sql.types.StringType;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.storage.CellJson;
 import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.dataset.format.DatasetFormats;
@@ -77,7 +76,7 @@ record WholePrompts(TableInputs inputs, TableColumns table, InferenceModel model
                 .isPresent();
         boolean needsTexts = isUsual && isText && !isBareInstruction();
         boolean needsImages = (isUsual || isText) && TableInputs.readsImages(model);
-        boolean needsSystem = isUsual && isText && !hasSystemMessage();
+        boolean needsSystem = isUsual && isText && !model.spec().prompts().hasSystemMessage();
         Stream<String> parts = model.columns().entrySet().stream()
                 .filter(role -> switch (role.getKey()) {
                     case RowTask.IMAGES -> needsImages;
@@ -97,15 +96,10 @@ record WholePrompts(TableInputs inputs, TableColumns table, InferenceModel model
         }
     }
 
-    private boolean hasSystemMessage() {
-        return model.spec().prompts() instanceof PromptRecipe.Chat chat
-                && !chat.system().isEmpty();
-    }
-
     /** A column named {@code system} may as well say which of a company's systems a row is about. */
     private void requireOwnSystemMessage() {
         if (RowTask.SYSTEM.equalsIgnoreCase(roles.get(RowTask.SYSTEM))
-                && hasSystemMessage()
+                && model.spec().prompts().hasSystemMessage()
                 && model.columns().containsKey(RowTask.PROMPT)
                 && !model.columns().containsKey(RowTask.SYSTEM)) {
             throw RunException.input(

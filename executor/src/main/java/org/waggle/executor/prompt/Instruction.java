@@ -26,7 +26,7 @@ public record Instruction(String text) {
     /** Returns the instruction that a model with these settings adds to a conversation, if any. */
     static Optional<Instruction> of(PromptRecipe prompts, ObjectNode chat) {
         return prompts instanceof PromptRecipe.Chat own
-                        && !own.system().isEmpty()
+                        && own.hasSystemMessage()
                         && (own.joinsSystem() || !ChatJson.beginsWithSystem(chat))
                 ? Optional.of(new Instruction(own.system()))
                 : Optional.empty();
@@ -34,8 +34,7 @@ public record Instruction(String text) {
 
     /** Returns the problem with a note, for judges and reward models, of what a policy adds to its prompt. */
     public static Problem noted(Problem problem, PromptRecipe policy) {
-        boolean mayAdd =
-                policy instanceof PromptRecipe.Chat own && !own.system().isEmpty() && !Prompts.isRaw(problem);
+        boolean mayAdd = policy.hasSystemMessage() && !Prompts.isRaw(problem);
         return (mayAdd ? of(policy, ChatJson.parsed(Chats.of(problem))) : Optional.<Instruction>empty())
                 .map(added -> ReservedExtra.with(problem, ReservedExtra.INSTRUCTION, added.text))
                 .orElse(problem);

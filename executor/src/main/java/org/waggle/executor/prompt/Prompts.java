@@ -323,7 +323,7 @@ public final class Prompts {
 
     /** Whether the model has a system message of its own. */
     public boolean hasSystemMessage() {
-        return settings.filter(chat -> !chat.system().isEmpty()).isPresent();
+        return settings.filter(PromptRecipe::hasSystemMessage).isPresent();
     }
 
     boolean usesTemplate(Problem problem) {

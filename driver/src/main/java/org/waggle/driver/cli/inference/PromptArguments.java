@@ -59,13 +59,14 @@ final class PromptArguments {
     }
 
     private static String inTemplate(String column, String text) {
-        if (ColumnTemplate.paths(column).size() > 1) {
+        List<String> paths = ColumnTemplate.paths(column);
+        if (paths.size() > 1) {
             throw RunException.input(
                     "Cannot format the prompt as in training: its template has several columns (write it out, and pass"
                             + " it with --chat, or with --prompt to a plain model: %s)",
                     new TextNode(column));
         }
-        return ColumnTemplate.is(column) ? ColumnTemplate.filled(column, text) : text;
+        return ColumnTemplate.is(column) ? ColumnTemplate.filled(column, Map.of(paths.get(0), text)) : text;
     }
 
     List<Problem> problems(InferenceModel saved) {

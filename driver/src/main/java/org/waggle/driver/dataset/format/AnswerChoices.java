@@ -1,14 +1,12 @@
 package org.waggle.driver.dataset.format;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -78,13 +76,19 @@ record AnswerChoices(List<String> texts, List<String> labels) {
                 value.findValuesAsText("label").stream());
     }
 
-    private static AnswerChoices ofColumns(RoleValues row) throws BadRow {
+    private static Map<String, JsonNode> columns(RoleValues row) throws BadRow {
         Map<String, JsonNode> choices = new TreeMap<>();
         for (String role : row.settings().columns().keySet()) {
-            if (role.startsWith(RowTask.CHOICE) && !RowValues.isEmpty(row.value(role))) {
+            if (role.startsWith(RowTask.CHOICE)) {
                 choices.put(role.substring(RowTask.CHOICE.length()), row.value(role));
             }
         }
+        return choices;
+    }
+
+    private static AnswerChoices ofColumns(RoleValues row) throws BadRow {
+        Map<String, JsonNode> choices = columns(row);
+        choices.values().removeIf(RowValues::isEmpty);
         return isAnswerAChoice(row)
                 ? shuffled(row, choices.values().stream())
                 : of(choices.values().stream(), choices.keySet().stream());
@@ -252,12 +256,8 @@ record AnswerChoices(List<String> texts, List<String> labels) {
 
     /** Returns a choice's position once the empty columns are left out, or -1 if it is a gap between others. */
     private static int filled(RoleValues row, int position) throws BadRow {
-        List<Boolean> empty = new ArrayList<>();
-        for (String role : new TreeSet<>(row.settings().columns().keySet())) {
-            if (role.startsWith(RowTask.CHOICE)) {
-                empty.add(RowValues.isEmpty(row.value(role)));
-            }
-        }
+        List<Boolean> empty =
+                columns(row).values().stream().map(RowValues::isEmpty).toList();
         if (position < 0 || (position < empty.lastIndexOf(false) && empty.get(position))) {
             return -1;
         }

@@ -2,7 +2,9 @@ package org.waggle.driver.dataset.schema;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -40,22 +42,18 @@ public final class ColumnTemplate {
 
     /** Fills a template with a row's values, which are not searched for placeholders themselves. */
     static JsonNode filled(JsonNode row, String template) throws BadRow {
-        StringBuilder text = new StringBuilder();
-        Matcher part = PART.matcher(template);
-        int copied = 0;
-        while (part.find()) {
-            text.append(template, copied, part.start())
-                    .append(part.group(1) == null ? part.group().substring(1) : text(row, part.group(1)));
-            copied = part.end();
+        Map<String, String> texts = new HashMap<>();
+        for (String path : placeholders(template)) {
+            texts.put(path, text(row, path));
         }
-        return new TextNode(text.append(template, copied, template.length()).toString());
+        return new TextNode(filled(template, texts));
     }
 
-    /** Fills a template that has one placeholder, however often, with a text. */
-    public static String filled(String template, String text) {
+    /** Fills a template, given the text for each of its {@link #paths}. */
+    public static String filled(String template, Map<String, String> texts) {
         return PART.matcher(template)
                 .replaceAll(part -> Matcher.quoteReplacement(
-                        part.group(1) == null ? part.group().substring(1) : text));
+                        part.group(1) == null ? part.group().substring(1) : texts.getOrDefault(part.group(1), "")));
     }
 
     private static String text(JsonNode row, String path) throws BadRow {

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
@@ -82,15 +83,15 @@ public record LabelColumn(String path, @Nullable LabelType trained) implements S
                 .map(data -> session.apply(data.path(), spark -> {
                     DataOrigin origin = new DataOrigins(spark, storage).all(data);
                     Source source = Source.open(spark, data, origin, Source.Selection.WITH_ROLE);
-                    RowDecoder decoder = source.decoder();
-                    return !source.rows()
-                            .javaRDD()
-                            .filter(row -> decoder.tryDecode(row)
-                                    .filter(json -> reader.matches(json, RowTask.PROMPT))
-                                    .isPresent())
-                            .isEmpty();
+                    return matchesAny(source.rows().javaRDD(), source.decoder(), reader, RowTask.PROMPT);
                 }))
                 .orElse(false);
+    }
+
+    /** Returns whether any row's value for a role matches the reader's expression. */
+    public static boolean matchesAny(JavaRDD<Row> rows, RowDecoder decoder, InferenceRows reader, String role) {
+        return !rows.filter(row -> decoder.tryDecode(row).stream().anyMatch(json -> reader.matches(json, role)))
+                .isEmpty();
     }
 
     private static Optional<RowTask> rowsOf(LabelData labels) {

@@ -130,7 +130,7 @@ public record RowSplit(
     }
 
     /** Returns the status that a row's mark gives it; empty for a row that may be trained on. */
-    Optional<RowStatus> marked(JsonNode row, RowTask settings) {
+    public Optional<RowStatus> marked(JsonNode row, RowTask settings) {
         if (marks == Marks.IGNORED) {
             return Optional.empty();
         }

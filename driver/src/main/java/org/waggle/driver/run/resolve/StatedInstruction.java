@@ -27,7 +27,7 @@ record StatedInstruction(RunResolutionContext context, YamlNode given) {
             String keys = "models.%s.prompts.".formatted(name);
             if (!(model instanceof ModelRecipe.Pretrained pretrained
                             && model.prompts() instanceof PromptRecipe.Chat chat)
-                    || chat.system().isEmpty()
+                    || !chat.hasSystemMessage()
                     || YamlPath.at(given, keys + "system").isEmpty()
                     || YamlPath.at(given, keys + "joins-system").isPresent()
                     || !meetsOthers(recipe, name, chat.system())) {

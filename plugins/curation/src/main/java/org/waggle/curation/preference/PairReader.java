@@ -95,11 +95,8 @@ record PairReader(
     /** Returns whether a column marks a row that {@link #call} has read as a validation or test row. */
     boolean isMarked(Row read) {
         // Spark passes the rows of call on to a filter as they are, without a schema.
-        return Rows.parse(read.getString(Rows.READ.fieldIndex(Rows.COLUMNS))).properties().stream()
-                .filter(column -> settings.heldOut().readsColumn(column.getKey()))
-                .filter(column -> !settings.columns().containsValue(column.getKey()))
-                .anyMatch(column ->
-                        RowSplit.holdsOut(column.getKey(), column.getValue().asText()));
+        JsonNode columns = Rows.parse(read.getString(Rows.READ.fieldIndex(Rows.COLUMNS)));
+        return new RowSplit(0, RowSplit.Marks.COUNTED).marked(columns, settings).isPresent();
     }
 
     Preference preference(Problem pair) {
