@@ -30,6 +30,9 @@ record PairedPreference() implements DatasetFormat {
         } else if (roles.sample(RowTask.CHOSEN).isContainerNode()) {
             roles.assign(RowTask.TOOLS, "tools");
         }
+        if (matches(roles)) {
+            Stream.of(RowTask.PROBABILITY, RowTask.MARGIN).forEach(role -> roles.assign(role, role));
+        }
     }
 
     @Override

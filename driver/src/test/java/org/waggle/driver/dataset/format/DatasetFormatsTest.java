@@ -80,6 +80,7 @@ class DatasetFormatsTest {
         {'system':'s','question':'q','chosen':'a','rejected':'b'} | preference | [S(s),U(q)] | {chosen=a, rejected=b, system=s}
         {'prompt':'r','chosen':[S(s),U(q),A(a),U(r),A(b)],'rejected':[S(s),U(q),A(a),U(r),A(c)]} | preference, conversational | [S(s),U(q),A(a),U(r)] | {chosen=b, rejected=c}
         {'prompt':[U(q)],'chosen':[S(s),U(q),A(a)],'rejected':[S(s),U(q),A(b)]} | preference, conversational | [S(s),U(q)] | {chosen=a, rejected=b}
+        {'prompt':'q','chosen':'a','rejected':'b','chosen_probability':0.7,'chosen_margin':2} | preference | q | {chosen=a, chosen_margin=2, chosen_probability=0.7, rejected=b}
         {'chosen':'It is blue','rejected':'It is red'} | preference, implicit prompt | It is | {chosen= blue, rejected= red, trained-part=continuation}
         {'prompt':'q','completion':'a','label':false} | unpaired preference | q | {completion=a, label=false}
         {'prompt':'q','completion':'a','label':'poetry'} | prompt-completion | q | {completion=a}
