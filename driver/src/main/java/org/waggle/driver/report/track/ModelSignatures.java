@@ -37,14 +37,14 @@ final class ModelSignatures {
                 .map(CompletionLimits::stop)
                 .filter(own -> !own.isEmpty())
                 .orElseGet(model::stopStrings);
-        Signature own = of(model.columns(), scores, stop);
+        Signature own = of(model.columns(), model.extract().keySet(), scores, stop);
         boolean hasOwnScore =
                 model.spec().isEncoder() || (scores && model.spec().text().values() > 1);
         return Optional.of(new Signature(
                 own.required(), own.optional(), scores, stop, own.release(), own.needsWaggle() || hasOwnScore));
     }
 
-    static Signature of(Map<String, String> roles, boolean scores, List<String> stop) {
+    static Signature of(Map<String, String> roles, Set<String> extracted, boolean scores, List<String> stop) {
         List<String> prompt = ColumnTemplate.paths(
                 roles.getOrDefault(RowTask.PROMPT, roles.getOrDefault(RowTask.MESSAGES, RowTask.PROMPT)));
         List<String> required = new ArrayList<>(prompt);
@@ -62,8 +62,17 @@ final class ModelSignatures {
                 .filter(column -> !required.contains(column))
                 .toList();
         boolean needsWaggle =
-                roles.keySet().stream().anyMatch(role -> RowTask.isPromptPart(role) && !PORTABLE.contains(role));
+                roles.keySet().stream().anyMatch(role -> RowTask.isPromptPart(role) && !PORTABLE.contains(role))
+                        || extracted.stream().anyMatch(role -> isInput(role, roles, scores));
         return new Signature(required, optional, scores, stop, Release.CURRENT.version(), needsWaggle);
+    }
+
+    /** Returns whether inference reads a role's column, and so applies the role's {@code extract} expression. */
+    private static boolean isInput(String role, Map<String, String> roles, boolean scores) {
+        return role.equals(RowTask.PROMPT)
+                || role.equals(RowTask.MESSAGES)
+                || RowTask.isPromptPart(role)
+                || (scores && RowTask.COMPLETION.equals(roles.get(role)));
     }
 
     /** Returns the columns that may hold a path: a dot either selects a field or is part of a name. */
