@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -48,10 +49,15 @@ public final class DatasetCard {
     public record Config(String name, boolean isDefault, List<SplitFiles> files) {
         /** Returns the split of a file; empty if the file is not in this configuration. */
         public Optional<SplitName> split(String path) {
+            return split(path, SplitName::of);
+        }
+
+        /** Like {@link #split(String)}, with the reader of the splits that the card leaves to the paths. */
+        Optional<SplitName> split(String path, Function<String, SplitName> named) {
             return files.stream()
                     .filter(each -> each.matches(path))
                     .findFirst()
-                    .map(each -> each.split().isEmpty() ? SplitName.of(path) : new SplitName(each.split()));
+                    .map(each -> each.split().isEmpty() ? named.apply(path) : new SplitName(each.split()));
         }
     }
 

@@ -56,7 +56,7 @@ public record FolderLayout(DataFormat format, List<Config> declared) {
         Map<String, SplitName> splits = new HashMap<>();
         Function<String, SplitName> named = SplitName.among(data);
         for (String name : data) {
-            config.map(chosen -> chosen.split(name))
+            config.map(chosen -> chosen.split(name, named))
                     .orElseGet(() -> Optional.of(named.apply(name)))
                     .ifPresent(split -> splits.put(name, split));
         }

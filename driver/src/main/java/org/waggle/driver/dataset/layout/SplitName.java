@@ -50,6 +50,7 @@ public record SplitName(String name) {
     /**
      * Returns the reader of splits for the relative paths of a dataset. A folder {@code key=value} names a split only
      * if its key is a name for splits, or all values of that key name one: {@code domain=train} may be about railways.
+     * A held-out file beside its train file, as reviews_test.csv beside reviews_train.csv, is held out in any folder.
      */
     static Function<String, SplitName> among(List<String> paths) {
         Set<String> otherKeys = paths.stream()
@@ -58,8 +59,30 @@ public record SplitName(String name) {
                         && kind(folder.group(2)).isEmpty())
                 .map(folder -> folder.group(1))
                 .collect(Collectors.toSet());
-        return path ->
-                of(PARTITION.matcher(path).replaceAll(folder -> otherKeys.contains(folder.group(1)) ? "" : "$0"));
+        Set<String> trained = paths.stream()
+                .filter(path -> kind(fileName(path)).equals(Optional.of(Kind.TRAIN)))
+                .map(SplitName::subject)
+                .collect(Collectors.toSet());
+        return path -> {
+            SplitName split =
+                    of(PARTITION.matcher(path).replaceAll(folder -> otherKeys.contains(folder.group(1)) ? "" : "$0"));
+            SplitName own = of(fileName(path));
+            return own.isHeldOut() && !split.isHeldOut() && trained.contains(subject(path)) ? own : split;
+        };
+    }
+
+    private static String fileName(String path) {
+        return path.substring(path.lastIndexOf('/') + 1);
+    }
+
+    /** Returns what the files of one table's splits share: the folder, and the other words before any dot. */
+    private static String subject(String path) {
+        String folder = path.substring(0, path.lastIndexOf('/') + 1);
+        return folder + stem(fileName(path)).otherWords().toString().toLowerCase(Locale.ROOT);
+    }
+
+    private static SplitName stem(String file) {
+        return new SplitName(file.replaceFirst("\\..*", ""));
     }
 
     /**
@@ -90,7 +113,7 @@ public record SplitName(String name) {
     }
 
     private static boolean namesOnlyHeldOutSplit(String file) {
-        SplitName stem = new SplitName(file.replaceFirst("\\..*", ""));
+        SplitName stem = stem(file);
         return stem.name.matches("\\D+")
                 && stem.isHeldOut()
                 && stem.otherWords().isEmpty();

@@ -49,6 +49,9 @@ class FolderLayoutTest {
         sums_train1.csv sums_train2.tsv sums-Test.csv | sums_train1.csv sums_train2.tsv | sums-Test.csv
         training_data/train.jsonl training_data/val.jsonl | training_data/train.jsonl | training_data/val.jsonl
         train/a.jsonl train/test_cases.jsonl test/a.jsonl | train/a.jsonl train/test_cases.jsonl | test/a.jsonl
+        training_data/reviews_train.csv training_data/reviews_test.csv | training_data/reviews_train.csv | training_data/reviews_test.csv
+        main/train/a.train.csv main/train/a.dev.tsv main/train/b_dev.csv | main/train/a.train.csv main/train/b_dev.csv | main/train/a.dev.tsv
+        train/a.csv eval/b_train.csv eval/b_test.csv | train/a.csv | eval/b_test.csv eval/b_train.csv
         contest.jsonl latest.jsonl eval.jsonl | contest.jsonl latest.jsonl | eval.jsonl
         domain=hotel/a.csv domain=train/a.csv | domain=hotel/a.csv domain=train/a.csv | ''
         env=dev/a.csv env=prod/a.csv | env=dev/a.csv env=prod/a.csv | ''
