@@ -87,6 +87,25 @@ class OtherRunsRolloutsIT {
     }
 
     @Test
+    void aFolderOfRolloutsIsGuardedAsADataset() throws IOException {
+        String task = "{path: '%s', held-out: 0, columns: {prompt: prompt, completion: %s}}";
+        rollouts("a/step=000001", NO_CHAT, "note");
+        rollouts("b/step=000001", chat("{\"role\":\"system\",\"content\":\"Brief\"},"), "episode");
+
+        assertThat(data.shown("{path: '%s', held-out: 0}".formatted(folder.resolve("a")), "sft"))
+                .contains("4 to train on");
+        assertThat(data.shown(task.formatted(folder.resolve("a"), "'So {completion}'"), "sft"))
+                .contains("4 to train on");
+        assertThat(data.shown(task.formatted(folder.resolve("a"), "answer"), "sft"))
+                .contains("6 to train on");
+        assertThat(data.refusals()).isEmpty();
+        data.shown(task.formatted(folder.resolve("b"), "completion"), "sft");
+        assertThat(data.refusals())
+                .anyMatch(line -> line.contains("only the last turn of each episode"))
+                .anyMatch(line -> line.contains("selects prompt without chat"));
+    }
+
+    @Test
     void aCachedDataFrameIsGuardedToo() throws IOException {
         Dataset<Row> rows = SharedSpark.session()
                 .sql("SELECT prompt, completion FROM " + rollouts("a", NO_CHAT, "note"))

@@ -26,6 +26,8 @@ import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.spi.Task;
 import org.waggle.driver.dataset.Datasets;
+import org.waggle.driver.dataset.source.DataOrigin;
+import org.waggle.driver.dataset.source.QueriedRollouts;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.recipe.ShippedRecipe;
 import org.waggle.driver.spark.SparkSessions;
@@ -44,6 +46,9 @@ import org.yaml.snakeyaml.Yaml;
 class RolloutPairsIT {
     /** Of a head that likes one reply so much better than another that it is right in three of four cases. */
     private static final double LN3 = Math.log(3);
+
+    @TempDir
+    private static Path stored;
 
     private static SparkSession spark;
 
@@ -70,23 +75,29 @@ class RolloutPairsIT {
         return spark.sql(Query.over(String.join(" UNION ALL ", rows), sql)).collectAsList();
     }
 
-    private static List<String> taught(String phase, String sql) {
+    private static List<String> taught(String phase, String sql, String... overrides) {
         String yaml = """
                 {models: {policy: {type: random-llama, alphabet: a}}, task: addition, rewards: math,
                  phases: [{%s, task: {type: query, sql: "%s", columns: {prompt: prompt, %s}}}]}
                 """.formatted(
                 phase, sql, phase.contains("sft") ? "completion: completion" : "chosen: chosen, rejected: rejected");
         PhaseRecipe read = new RecipeReader(ShippedRecipe.REGISTRY, new ShippedRecipe("my.yaml"))
-                .read("my.yaml", yaml, List.of())
+                .read("my.yaml", yaml, List.of(overrides))
                 .lastPhase();
         String rows = String.join(
                 " UNION ALL ",
                 row("g", 0, "a", 3),
                 row("g", 1, "cut", 2).replace("end_of_sequence", "length"),
                 row("g", 2, "b", 1));
-        return spark.sql(((Query) read.task()).over(rows, read).sql()).collectAsList().stream()
-                .map(row -> row.mkString(">"))
-                .toList();
+        String files = stored.resolve("rollouts").toString();
+        spark.sql("SELECT *, array(true) AS trained FROM (%s)".formatted(rows))
+                .write()
+                .mode("ignore")
+                .parquet(files);
+        Table table = ((Query) read.task()).over("SELECT * FROM parquet.`%s`".formatted(files));
+        DataOrigin guarded = QueriedRollouts.guarded(new DataOrigin.Rows(spark.sql(table.sql())), table, List.of(read));
+        return ((DataOrigin.Rows) guarded)
+                .rows().collectAsList().stream().map(row -> row.mkString(">")).toList();
     }
 
     @Test
@@ -100,6 +111,22 @@ class RolloutPairsIT {
                 .hasSize(3);
         assertThat(taught("type: dpo", pairs)).containsExactlyInAnyOrder("a>cut", "a>b");
         assertThat(taught("type: reward-model", pairs)).hasSize(3);
+    }
+
+    @Test
+    void cutCompletionsAreLeftOutHoweverAQueryReadsThem() {
+        String latest =
+                "SELECT chosen, rejected, depth FROM rollout_pairs WHERE step = (SELECT max(step) FROM rollouts)";
+        String both = "SELECT chosen AS completion FROM rollout_pairs UNION SELECT upper(completion) FROM rollouts";
+
+        assertThat(taught("type: dpo", latest)).containsExactlyInAnyOrder("a>cut>2", "a>b>1");
+        assertThat(taught("type: sft", both)).containsExactlyInAnyOrder("a", "A", "B");
+        assertThat(taught("type: sft", "SELECT upper(completion) AS completion FROM rollouts"))
+                .hasSize(2);
+        assertThat(taught("type: sft", "SELECT array(completion) AS completion FROM rollouts"))
+                .hasSize(2);
+        assertThat(taught("type: sft", "SELECT completion FROM rollouts", "phases[0].task.whole-only=false"))
+                .hasSize(3);
     }
 
     private static void assertNumbers(Row pair, double agreement, double bald, double disagreement) {

@@ -88,7 +88,7 @@ public final class RolloutsCommand implements Callable<Integer> {
             Storage storage = HadoopSettings.storage(session);
             Path root = new Path(table);
             session.sql(new RolloutTable(storage, files.readable(root)).query()).createOrReplaceTempView("rollouts");
-            session.sql(RolloutPairs.sqlFor(sql)).createOrReplaceTempView("rollout_pairs");
+            session.sql(RolloutPairs.sql("TABLE rollouts", sql)).createOrReplaceTempView("rollout_pairs");
             session.sql(RolloutTurns.SQL).createOrReplaceTempView("turns");
             Path outputs = files.readable(new Path(root.getParent(), OutputTable.NAME));
             session.sql(new OutputTable(new RolloutTable(storage, new Path(outputs.getParent(), root.getName())))

@@ -22,8 +22,17 @@ public sealed interface DataOrigin {
     /** Returns what the user should know about the way in which the rows are read. */
     List<Warning> warnings();
 
-    /** Rows stored in files. */
-    record Files(List<FileStatus> found, List<Warning> warnings) implements DataOrigin {
+    /**
+     * Rows stored in files.
+     *
+     * @param condition the SQL that selects the rows of Parquet files
+     */
+    record Files(List<FileStatus> found, List<Warning> warnings, String condition) implements DataOrigin {
+        /** Creates the origin of all rows of some files. */
+        public Files(List<FileStatus> found, List<Warning> warnings) {
+            this(found, warnings, "true");
+        }
+
         public Files {
             found = List.copyOf(found);
             warnings = List.copyOf(warnings);
@@ -46,7 +55,7 @@ public sealed interface DataOrigin {
      * A table or query result, whose storage only Spark knows.
      *
      * @param folder the table folder that has the rows, if the recipe names one
-     * @param losses what the rows lack of the data that they are computed from
+     * @param losses what the rows lack of the data that they are computed from, with the warnings of any folder
      */
     record Rows(Dataset<Row> rows, Optional<ConnectedTable> folder, List<Warning> losses) implements DataOrigin {
         /** A size of at least this many bytes means that Spark has no estimate. */
@@ -69,7 +78,9 @@ public sealed interface DataOrigin {
 
         @Override
         public List<Warning> warnings() {
-            return folder.map(ConnectedTable::warnings).orElse(losses);
+            return folder.filter(any -> losses.isEmpty())
+                    .map(ConnectedTable::warnings)
+                    .orElse(losses);
         }
 
         /**

@@ -86,10 +86,11 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
                         selection,
                         previewed(settings, table.rows().schema(), selection),
                         List.of(lit(""), lit(null).cast(DataTypes.LongType)))
-                : open(spark, (Dataset) settings, ((DataOrigin.Files) origin).found(), selection);
+                : open(spark, (Dataset) settings, (DataOrigin.Files) origin, selection);
     }
 
-    private static Source open(SparkSession spark, Dataset settings, List<FileStatus> files, Selection selection) {
+    private static Source open(SparkSession spark, Dataset settings, DataOrigin.Files origin, Selection selection) {
+        List<FileStatus> files = origin.found();
         if (settings.format() == DataFormat.IMAGES) {
             // The snapshot stores the paths of images, so the driver cannot serve them.
             SharedPaths shared = new SharedPaths(JavaSparkContext.fromSparkContext(spark.sparkContext()));
@@ -100,7 +101,7 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
                     ImageRecords.rows(spark, settings, files), new LineDecoder(settings.format()), new StructType());
         }
         return switch (settings.format()) {
-            case PARQUET -> parquet(spark, settings, files, selection);
+            case PARQUET -> parquet(spark, settings, origin, selection);
             case ORC -> orc(OrcRows.open(spark, settings.path(), files), settings, selection);
             default -> text(spark, settings, files, selection);
         };
@@ -117,14 +118,14 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
                 List.of(col(RowColumns.FILE), lit(null).cast(DataTypes.LongType)));
     }
 
-    private static Source parquet(SparkSession spark, Dataset settings, List<FileStatus> files, Selection selection) {
-        ParquetRows rows = ParquetRows.open(spark, settings.path(), files);
+    private static Source parquet(SparkSession spark, Dataset settings, DataOrigin.Files files, Selection selection) {
+        ParquetRows rows = ParquetRows.open(spark, settings.path(), files.found());
         StructType schema = rows.schema();
         rows.footers().requireFits(selection.decodesAll() ? List.of(schema.fields()) : wanted(settings, schema));
         List<StructField> previewed = previewed(settings, schema, selection);
         Set<String> unloadable = previewed.isEmpty() ? Set.of() : rows.footers().unloadable();
         return columns(
-                rows.located(),
+                rows.located().where(files.condition()),
                 schema,
                 settings,
                 selection,

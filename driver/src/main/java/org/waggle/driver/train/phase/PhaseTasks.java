@@ -90,7 +90,7 @@ public record PhaseTasks(
                             phase,
                             DerivedTask.withSource(
                                     phase.task(),
-                                    withImages(withChat(phase, query, rollouts).over(rollouts, phase))),
+                                    withImages(withChat(phase, query, rollouts).over(rollouts))),
                             ofRows);
         } catch (RunException e) {
             throw new RunException(

@@ -27,20 +27,13 @@ public record Query(
 
         @Default("true")
         @Doc("If the phase trains a language model on sampled completions, leaves out those that were cut off, unless"
-                + " the SQL names stop_reason, and refuses the last turns of episodes.")
+                + " the SQL tests stop_reason, and refuses the last turns of episodes.")
         boolean wholeOnly)
         implements RowTask {
-    /** A comment in the SQL of the equivalent table task, which keeps completions that were cut off. */
-    public static final String KEEPS_CUT = "/* keeps cut completions */";
-
-    /** As {@link #KEEPS_CUT}, for the last turns of episodes. */
-    public static final String KEEPS_LAST_TURNS = "/* keeps last turns */";
-
     private static final Pattern NOT_IMITATED =
             Pattern.compile("(?i)\\bAS\\s+(completion|chosen)\\b|\\bcompletion\\s+AS\\s+rejected\\b");
     private static final Pattern SAMPLED =
             Pattern.compile("(?i)\\b(completion|chosen)\\b|(select|distinct|[,.])\\s*\\*|\\btable\\s+rollout");
-    private static final String IS_WHOLE = "stop_reason <> 'length'";
 
     public Query {
         Check.that(!sql.isBlank(), "sql", "''", "must be a SQL query");
@@ -67,16 +60,14 @@ public record Query(
     }
 
     /**
-     * Returns the equivalent table task of a phase. Training ends each completion with an end-of-turn token, so one
-     * that was cut off would teach the policy to stop mid-sentence. It may still be the rejected one of a pair.
+     * Returns the equivalent table task.
      *
      * @param rollouts a SQL query that selects the rollouts
      */
-    public Table over(String rollouts, PhaseRecipe phase) {
-        boolean dropsCut = imitatesIn(phase) && !sql.toLowerCase(Locale.ROOT).contains("stop_reason");
+    public Table over(String rollouts) {
         return new Table(
                 "",
-                (dropsCut ? "" : KEEPS_CUT) + (wholeOnly ? "" : KEEPS_LAST_TURNS) + over(rollouts, sql, dropsCut),
+                over(rollouts, sql),
                 columns,
                 extract,
                 new HeldOut.Share(0),
@@ -103,21 +94,13 @@ public record Query(
      * {@code rollout_pairs} and {@code turns} from it.
      */
     public static String over(String rollouts, String sql) {
-        return over(rollouts, sql, false);
-    }
-
-    private static String over(String rollouts, String sql, boolean dropsCut) {
         // Spark analyzes even a table that is not read.
-        String turns = sql.toLowerCase(Locale.ROOT).contains("turns") ? ", turns AS (" + RolloutTurns.SQL + ")" : "";
-        // The pairs come from all rollouts, so that their ranks stay the same.
-        String tables = dropsCut
-                ? "rollouts AS (SELECT * FROM (%1$s) WHERE %3$s), rollout_pairs AS (SELECT * FROM (%4$s) WHERE chosen_%3$s)"
-                : "rollouts AS (%1$s), rollout_pairs AS (%2$s)";
-        String pairs = RolloutPairs.sqlFor(sql);
-        String allPairs = pairs.replace("FROM rollouts", "FROM (%s)".formatted(rollouts));
-        return "WITH %s%s SELECT * FROM (%s\n)"
-                .formatted(
-                        tables.formatted(rollouts, pairs, IS_WHOLE, allPairs), turns, sql.replaceFirst(";\\s*$", ""));
+        String named = sql.toLowerCase(Locale.ROOT);
+        String turns = named.contains("turns") ? ", turns AS (" + RolloutTurns.SQL + ")" : "";
+        String pairs =
+                named.contains("rollout_pairs") ? ", rollout_pairs AS (" + RolloutPairs.sql(rollouts, sql) + ")" : "";
+        return "WITH rollouts AS (%s)%s%s SELECT * FROM (%s\n)"
+                .formatted(rollouts, pairs, turns, sql.replaceFirst(";\\s*$", ""));
     }
 
     @Override

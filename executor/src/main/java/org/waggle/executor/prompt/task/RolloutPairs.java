@@ -18,6 +18,9 @@ import java.util.regex.Pattern;
  * skipped.
  */
 public final class RolloutPairs {
+    /** The alias of the rollouts that are paired. Leaving one of them out would change the ranks of the others. */
+    public static final String SOURCE = "waggle_paired";
+
     /** A comparison of the margin that holds for 0, or soft labels that may follow from it. */
     private static final Pattern ASKS_FOR_TIES = Pattern.compile("(?is)\\bmargin`?\\s*[<>=]?=\\s*0(\\.0*)?(?![.\\d])"
             + "|\\A(?=.*\\bmargin\\b)(?=.*\\bchosen_probability\\b)");
@@ -31,7 +34,7 @@ public final class RolloutPairs {
                         words -> from_json(words, 'array<double>')),
                     heads -> array_size(heads) > 1), 0) AS heads,
                 row_number() OVER (PARTITION BY run, group_id, completion ORDER BY sample) AS copy
-              FROM rollouts WHERE NOT isnan(reward)),
+              FROM (%s) AS %s WHERE NOT isnan(reward)),
             ranked AS (
               SELECT *, count(*) OVER (PARTITION BY run, group_id) AS size,
                 row_number() OVER (PARTITION BY run, group_id ORDER BY label, reward DESC, sample) AS rank
@@ -63,12 +66,14 @@ public final class RolloutPairs {
     private RolloutPairs() {}
 
     /**
-     * Returns the query that derives the table from {@code rollouts}. Equal rewards state no preference, so pairs with
-     * neither a label nor a margin are left out, unless the reader asks for them.
+     * Returns the query that derives the table from rollouts. Equal rewards state no preference, so pairs with neither
+     * a label nor a margin are left out, unless the reader asks for them.
      *
+     * @param rollouts the SQL that selects them
      * @param reader the SQL that reads the table
      */
-    public static String sqlFor(String reader) {
-        return ASKS_FOR_TIES.matcher(reader).find() ? SQL : SQL + "WHERE labelled OR margin <> 0\n";
+    public static String sql(String rollouts, String reader) {
+        return SQL.formatted(rollouts, SOURCE)
+                + (ASKS_FOR_TIES.matcher(reader).find() ? "" : "WHERE labelled OR margin <> 0\n");
     }
 }
