@@ -160,13 +160,15 @@ class PythonEnvironmentTest {
     }
 
     @Test
-    void aToolsExceptionShowsNoSecret() throws IOException {
+    void aToolShowsNoSecretButKeepsItsData() throws IOException {
         Episode episode = counter(true, 60).open(PROBLEM, GROUP, 0);
-        run(episode, "os.environ.update(SEARCH_KEY='honey+comb=')");
+        run(episode, "os.environ.update(SEARCH_KEY='honey+comb=', SORT_KEY='price', API_KEY='0123456789abcdef')");
 
         assertThat(run(episode, "int('honey+comb= in /find?key=honey%2Bcomb%3D')"))
                 .contains("*** in /find?key=***")
                 .doesNotContain("honey");
+        assertThat(run(episode, "'Error: honey+comb= is refused'")).isEqualTo("Error: *** is refused");
+        assertThat(run(episode, "['price at /find?key=0123456789abcdef']")).isEqualTo("['price at /find?key=***']");
     }
 
     @Test

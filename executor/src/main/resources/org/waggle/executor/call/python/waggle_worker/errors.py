@@ -17,6 +17,8 @@ MESSAGE_CHARACTERS = 20_000
 SECRET_NAME = re.compile(r"(?i)(key|token|password|secret|credentials?|authorization)$")
 # As in the JVM's Secrets. A shorter value occurs too often in other text.
 SHORTEST_SECRET = 5
+# A shorter value, such as the password postgres, may be data in a tool's ordinary result.
+SHORTEST_KEY = 16
 
 
 class UsageError(Exception):
@@ -29,12 +31,16 @@ def is_machinery(frame: FrameType) -> bool:
     return is_launcher or str(frame.f_globals.get("__name__")).partition(".")[0] in MACHINERY
 
 
-def masked(text: str) -> str:
-    """Hides the values of the session's variables and of secret ones, since client libraries quote keys in their exceptions."""
-    of_session = os.environ.get("WAGGLE_SESSION_VARIABLES", "").split()
+def masked(text: str, *, is_error: bool = True) -> str:
+    """Hides the values of the session's variables and of secret ones, since client libraries quote keys in their exceptions.
+
+    In a text that is no error, it hides only the long values of secret ones.
+    """
+    of_session = os.environ.get("WAGGLE_SESSION_VARIABLES", "").split() if is_error else []
+    shortest = SHORTEST_SECRET if is_error else SHORTEST_KEY
     values = (value for name, value in os.environ.items() if name in of_session or SECRET_NAME.search(name))
     # An HTTP client quotes its URL, in which a key is percent-encoded.
-    secrets = (form for value in values if len(value) >= SHORTEST_SECRET for form in (value, quote_plus(os.fsencode(value))))
+    secrets = (form for value in values if len(value) >= shortest for form in (value, quote_plus(os.fsencode(value))))
     for secret in sorted(secrets, key=len, reverse=True):
         text = text.replace(secret, "***")
     return text

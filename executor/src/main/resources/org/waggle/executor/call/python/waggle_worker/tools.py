@@ -5,6 +5,7 @@ from __future__ import annotations
 import functools
 import inspect
 import json
+import re
 import sys
 from collections.abc import Callable
 from typing import Any
@@ -18,6 +19,9 @@ WRONG_THREAD = ("signal only works in main thread", "SQLite objects created in a
 
 # Far more than a model reads, and little enough that the JVM can hold it for all open episodes.
 MAX_CHARACTERS = 1 << 20
+
+# How a result begins if a tool has caught its own exception.
+ERROR = re.compile(r"(?i).{0,40}(error|exception|fail|traceback)")
 
 # What a call returned, and what it raised.
 Result = tuple[Any, "BaseException | None"]
@@ -72,8 +76,9 @@ class Tools:
             text = str(value) if text is None else text
         except ValueError as unprintable:  # Python refuses to print huge integers.
             return self.observation(call, (None, unprintable))
-        message = {"role": "tool", "name": call["name"], "content": bounded(text), "failed": failure is not None}
-        if isinstance(value, list):
+        shown = text if failure is not None else masked(text, is_error=bool(ERROR.match(text)))
+        message = {"role": "tool", "name": call["name"], "content": bounded(shown), "failed": failure is not None}
+        if isinstance(value, list) and shown == text:
             message["list"] = as_json(value) if len(text) <= MAX_CHARACTERS else ""
         return message
 
