@@ -75,5 +75,24 @@ def test_a_tool_has_the_settings_of_the_script(pickled):
     assert pickle.loads(result.content)["tool"]()["threshold"] == 0.9
 
 
+@pytest.mark.parametrize("body", ["import grading; return grading.reward()", "from grading import reward; return reward()"])
+def test_a_module_that_only_the_function_imports_has_the_settings_of_the_script(pickled, body):
+    result = pickled(f"grading.THRESHOLD = 0.9\ngrading.Config.weight = 8\ndef scored(): {body}", "scored")
+
+    assert b"of the driver" not in result.content
+    assert pickle.loads(result.content)() == UNCHANGED | {"threshold": 0.9, "weight": 8}
+
+
+def test_settings_reach_a_package_through_the_imports_of_its_functions(pickled, tmp_path):
+    (tmp_path / "marks").mkdir()
+    (tmp_path / "marks/__init__.py").write_text("def best():\n    from . import scale\n    return scale.BEST\n")
+    (tmp_path / "marks/scale.py").write_text("BEST = 1\n")
+    result = pickled("import marks.scale\nmarks.scale.BEST = 6\ndef scored(): import marks; return marks.best()", "scored")
+    del sys.modules["marks"], sys.modules["marks.scale"]
+
+    assert pickle.loads(result.content)() == 6
+    del sys.modules["marks"], sys.modules["marks.scale"]
+
+
 def test_a_setting_that_cannot_be_sent_is_named(pickled):
     assert "the script sets grading.client, which cannot be sent" in pickled("grading.client = threading.Lock()").failure

@@ -18,7 +18,7 @@ from pathlib import Path
 from types import FunctionType, ModuleType
 from typing import Any
 
-from waggle._fingerprints import is_installed, reach
+from waggle._fingerprints import is_installed, reach, with_parents
 
 # A module's name, followed by a variable and any attributes of it.
 Place = tuple[str, ...]
@@ -26,23 +26,12 @@ _MISSING = object()
 _CHANGES = {"add", "append", "clear", "discard", "extend", "insert", "pop", "remove", "setdefault", "update"}
 
 
-def with_assignments(value: Any, own: Mapping[str, ModuleType], dump: Callable[[Any], object]) -> Any:
-    """Returns what to pickle for a value. Raises PicklingError with the name of a change on which `dump` fails."""
-    assigned = _Assigned(value, own)
-    for place, changed in assigned.values.items():
-        try:
-            dump(changed)
-        except (pickle.PicklingError, TypeError, ValueError, RuntimeError, AttributeError) as failure:
-            raise pickle.PicklingError(f"the script sets {'.'.join(place)}, which cannot be sent: {failure}") from None
-    return assigned if assigned.values else value
-
-
-class _Assigned:
+class Assigned:
     """Unpickles as its value, after it has repeated the script's assignments to the modules that the value uses."""
 
-    def __init__(self, value: Any, own: Mapping[str, ModuleType]) -> None:
+    def __init__(self, value: Any, own: Mapping[str, ModuleType], *, only_imported: bool = False) -> None:
         self._value = value
-        homes, self._used, self._state = reach(value)
+        homes, self._used, self._state = reach(value, only_imported=only_imported)
         self._modules = {name: own[name] for name in homes & own.keys()}
         self._bindings = {name: _bindings(module) for name, module in self._modules.items()}
         self._owners: dict[int, Place] = {id(module): (name,) for name, module in self._modules.items()}
@@ -51,6 +40,19 @@ class _Assigned:
                 self._owners[id(vars(own[name])[variable])] = name, variable
         found = {*self._unlike_source(), *(place for tree, scope in _scripts() for place in self._changed(tree, scope))}
         self.values = {place: now for place in sorted(found) if place[1] in self._used and (now := _at(place)) is not _MISSING}
+
+    def to_pickle(self, dump: Callable[[Any], object]) -> Any:
+        """Returns what to pickle for the value. Raises PicklingError with the name of a change on which `dump` fails."""
+        for place, changed in self.values.items():
+            try:
+                dump(changed)
+            except (pickle.PicklingError, TypeError, ValueError, RuntimeError, AttributeError) as failure:
+                raise pickle.PicklingError(f"the script sets {'.'.join(place)}, which cannot be sent: {failure}") from None
+        return self if self.values else self._value
+
+    def by_name(self) -> set[str]:
+        """Returns the modules that must not be pickled by value. A package that is would take its modules along."""
+        return {parent for name in self._modules for parent in with_parents(name)} if self.values else set()
 
     def __reduce__(self) -> tuple[Any, ...]:
         def assign(value: Any, changes: list[Any]) -> Any:

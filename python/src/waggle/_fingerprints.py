@@ -103,12 +103,18 @@ def mentions(function: Any, word: str) -> bool:
     return word in walk.keywords or any(word in (*code.co_varnames, *code.co_consts) for code in codes)
 
 
-def reach(value: Any) -> tuple[set[str], set[str], set[str]]:
-    """Returns the names of the modules that code uses, of the variables and attributes that it uses, and of those it assigns."""
+def reach(value: Any, *, only_imported: bool = False) -> tuple[set[str], set[str], set[str]]:
+    """Returns the names of the modules that code uses, of the variables and attributes that it uses, and of those it assigns.
+
+    With `only_imported`, it uses only what its own import statements lead to.
+    """
     walk = _Walk()
     walk.digest(value)
     walk.digest(type(value).__call__)
     used = set(walk.variables())
+    if only_imported:
+        walk, used = walk.anew(), set()
+    used |= walk.follow_imports()
     code = [one for one in walk.values() if isinstance(one, FunctionType | type)]
     modules = {one.__name__ for one in walk.values() if isinstance(one, ModuleType)} | {str(one.__module__) for one in code}
     return modules, used | {one.__name__ for one in code}, walk.assigned
@@ -219,6 +225,25 @@ class _Walk:
         self.assigned: set[str] = set()
         # The values of those variables, of attributes that are read, and of arguments that are bound in advance.
         self.held: list[Any] = []
+        # The dotted names that import statements may mean. Stored fingerprints do not follow them.
+        self._imports: set[str] = set()
+
+    def anew(self) -> _Walk:
+        """Returns a walk that has met nothing, and continues at this one's import statements."""
+        walk = _Walk()
+        walk._read, walk._imports, walk.assigned = self._read, self._imports, self.assigned
+        return walk
+
+    def follow_imports(self) -> set[str]:
+        """Walks the modules that functions import, and returns the names of the variables that are used there."""
+        used: set[str] = set()
+        while names := self._imports:
+            self._imports = set()
+            self._read.update(name.rpartition(".")[2] for name in names)
+            for name in filter(_is_own, names & sys.modules.keys()):
+                self.digest(sys.modules[name])
+            used.update(self.variables())
+        return used
 
     def values(self) -> list[Any]:
         """Returns all that the walk has met, apart from plain values."""
@@ -284,6 +309,7 @@ class _Walk:
             self.keywords.update(_reward_keywords(code))
             return [function.__qualname__, held]
         self.held += [*(function.__defaults__ or ()), *(function.__kwdefaults__ or {}).values(), *_closure(function)]
+        self._imports.update(_imported(code, str(scope.get("__package__") or "")))
         for instruction in _instructions(code):
             action, _, place = instruction.opname.partition("_")
             if place == "GLOBAL" or (place == "DEREF" and instruction.argval in code.co_freevars):
@@ -293,6 +319,22 @@ class _Walk:
             elif instruction.opname == "LOAD_GLOBAL" and instruction.argval in scope:
                 self._used.append((instruction.argval, scope[instruction.argval]))
         return [code, held]
+
+
+def _imported(code: CodeType, package: str) -> Iterator[str]:
+    """Yields the modules and members that code imports, with their parents, in each package that they may be relative to."""
+    module = ""
+    for step in _instructions(code):
+        if step.opname in ("IMPORT_NAME", "IMPORT_FROM"):
+            module = step.argval if step.opname == "IMPORT_NAME" else module
+            name = module if step.opname == "IMPORT_NAME" else f"{module}.{step.argval}".lstrip(".")
+            for parent in ["", *with_parents(package)]:
+                yield from with_parents(f"{parent}.{name}".strip("."))
+
+
+def with_parents(name: str) -> Iterator[str]:
+    """Yields the packages above a module, and the module."""
+    return itertools.accumulate(name.split("."), "{}.{}".format)
 
 
 def _reward_keywords(code: CodeType) -> list[str]:

@@ -36,13 +36,14 @@ import pyspark
 from pyspark import cloudpickle as _cloudpickle
 
 from waggle import _broadcasts
-from waggle._assignments import with_assignments
+from waggle._assignments import Assigned
 from waggle._fingerprints import Fingerprint, fingerprint, is_installed, look_up
 from waggle._jvm import classic_context
 from waggle._warnings import RunWarning, warn
 
 cloudpickle: Any = _cloudpickle  # It has no type annotations.
 
+LACKS_SYMBOLS = "it evaluates code that may use SymPy symbols which it does not name"
 _FRAMEWORK = {"__main__", "py4j", "pyspark", "waggle"}
 # pyspark-client has neither.
 _SPARK_CLASSES = [getattr(pyspark, name) for name in ("Broadcast", "SparkFiles") if hasattr(pyspark, name)]
@@ -126,7 +127,7 @@ class Pickle:
         try:
             pickler = _pickled(value, has_tools=is_bundle)
             if needs_symbols and pickler.omits_symbols:
-                raise pickle.PicklingError("it evaluates code that may use SymPy symbols which it does not name")
+                raise pickle.PicklingError(LACKS_SYMBOLS)
         except Exception as failure:
             unsent = {"roots": [], "unsent": str(failure), "needs_trainer": isinstance(failure, _DriverOnlyError)}
             return cls(unsent | known, failure=str(failure))
@@ -182,19 +183,22 @@ def restored(value: Any) -> Any:
 
 def _pickled(value: Any, *, has_tools: bool) -> _Pickler:
     own = {name: module for name, module in sys.modules.copy().items() if _is_own(name, module)}
+    dump = functools.partial(_Pickler, own=own, has_tools=has_tools)
+    # An import statement in a function gives the module as its source has it, and not the pickle's copy.
+    imported = Assigned(value, own, only_imported=True)
     with _REGISTRY_LOCK:
-        added = [own[name] for name in own.keys() - cloudpickle.list_registry_pickle_by_value()]
+        added = [own[name] for name in own.keys() - imported.by_name() - cloudpickle.list_registry_pickle_by_value()]
         try:
             for module in added:
                 cloudpickle.register_pickle_by_value(module)
-            return _Pickler(value, own, has_tools)
+            return dump(imported.to_pickle(dump))
         except (pickle.PicklingError, TypeError, ValueError, RuntimeError, AttributeError):
             # A module holds something like a client or a lock. Executors then import its stored source instead.
             pass
         finally:
             for module in added:
                 cloudpickle.unregister_pickle_by_value(module)
-        return _Pickler(with_assignments(value, own, lambda changed: _Pickler(changed, own, has_tools)), own, has_tools)
+        return dump(Assigned(value, own).to_pickle(dump))
 
 
 def _is_own(name: str, module: object) -> bool:

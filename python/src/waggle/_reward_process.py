@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from waggle._fingerprints import keeps_state, mentions, share_results, shares_state
-from waggle._functions import Pickle, reward_name
+from waggle._functions import LACKS_SYMBOLS, Pickle, reward_name
 from waggle._params import ArgumentError
 
 CHOICES = ("auto", "script", "executors")
@@ -44,11 +44,7 @@ def check_submitted(process: str, functions: Mapping[str, Any], environment: Seq
             ' and each executor has its own copy (use fit; for a mere cache, set reward_process="executors")'
         )
     for name, function in functions.items():
-        if (
-            not _is_tied(function, environment)
-            and Pickle.of(function).warnings
-            and Pickle.of(function, needs_symbols=True).failure
-        ):
+        if not _is_tied(function, environment) and Pickle.of(function, needs_symbols=True).failure == LACKS_SYMBOLS:
             raise ArgumentError(
                 f"Cannot submit the reward {name}: it evaluates code that may use SymPy symbols which the executors would"
                 ' lack (use fit, or pass eval a namespace, as in eval(text, {"x": x}))'
