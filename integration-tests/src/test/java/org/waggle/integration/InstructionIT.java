@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,6 +20,8 @@ import org.waggle.common.data.Problem;
 import org.waggle.driver.table.TableModel;
 import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.score.reward.judge.ChatServer;
+import org.waggle.ml.PolicyModel;
+import org.waggle.ml.RewardEvaluator;
 
 /** An instruction reaches every prompt, and every model that judges the completions. */
 @ExtendWith(SharedSpark.class)
@@ -86,6 +89,20 @@ class InstructionIT {
                     .singleElement()
                     .asString()
                     .contains("System: In French.\n\nUser: Two cats");
+        }
+    }
+
+    @Test
+    void aJudgeOfTheRewardEvaluatorReadsTheInstruction() throws IOException {
+        Dataset<Row> answered = new PolicyModel()
+                .setSource(MODELS.resolve("base").toString())
+                .setInstruction("In French.")
+                .setMaxTokens(2)
+                .transform(SharedSpark.session().sql("SELECT 'Two cats' AS prompt"));
+        try (ChatServer judge = ChatServer.saying(asked -> "yes")) {
+            new RewardEvaluator().setReward(judge.judge("")).evaluate(answered);
+
+            assertThat(judge.texts()).singleElement().asString().contains("System: In French.\n\nUser: Two cats");
         }
     }
 

@@ -17,6 +17,8 @@ import org.waggle.common.data.Action;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.StopReason;
 import org.waggle.common.episode.Trajectory;
+import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.common.recipe.resolve.StoredPrompts;
 import org.waggle.common.storage.Json;
 import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.policy.ReasoningHabit;
@@ -30,6 +32,7 @@ final class Ending {
     private static final String CUT = "cut off at the limit of ";
     private static final String IN_REASONING = " inside its reasoning";
     private static final String OPENED = "waggle.opened";
+    private static final String ASKED = "waggle.prompts";
     private static final String OPENING = "opening";
 
     private Ending() {}
@@ -58,16 +61,33 @@ final class Ending {
                 .orElse(tokens);
     }
 
-    /** Returns the table with the tags that the model's chat template opens in the metadata of its completions. */
-    static Dataset<Row> withOpened(Dataset<Row> table, String output, ModelSpec model) {
-        String opened = ReasoningHabit.of(model).prompt().map(OpenedTags::of).orElse("");
-        Metadata metadata = new MetadataBuilder().putString(OPENED, opened).build();
-        return opened.isEmpty()
+    /**
+     * Returns the table with the tags that the model's chat template opens, and with any system message that it adds,
+     * in the metadata of its completions.
+     */
+    static Dataset<Row> withFormat(Dataset<Row> table, String output, ModelSpec model) {
+        MetadataBuilder noted = new MetadataBuilder();
+        ReasoningHabit.of(model)
+                .prompt()
+                .map(OpenedTags::of)
+                .filter(tags -> !tags.isEmpty())
+                .ifPresent(tags -> noted.putString(OPENED, tags));
+        if (model.prompts().hasSystemMessage()) {
+            noted.putString(ASKED, StoredPrompts.write(model.prompts()));
+        }
+        return noted.build().equals(Metadata.empty())
                 ? table
-                : table.withColumn(output, TableColumns.column(output).as(output, metadata));
+                : table.withColumn(output, TableColumns.column(output).as(output, noted.build()));
     }
 
-    /** Returns the tags that precede the completions in a column of {@link #withOpened}; empty if there are none. */
+    /** Returns the format that added a system message to the prompts of a column of {@link #withFormat}, if any. */
+    static List<PromptRecipe> asked(StructField column) {
+        return column.metadata().contains(ASKED)
+                ? List.of(StoredPrompts.read(ASKED, column.metadata().getString(ASKED)))
+                : List.of();
+    }
+
+    /** Returns the tags that precede the completions in a column of {@link #withFormat}; empty if there are none. */
     static String opened(StructField column) {
         return column.metadata().contains(OPENED) ? column.metadata().getString(OPENED) : "";
     }

@@ -43,7 +43,6 @@ import org.waggle.driver.dataset.validation.RequiredColumnsCheck;
 import org.waggle.driver.dataset.validation.ReservedValues;
 import org.waggle.driver.run.evaluation.TextScorer;
 import org.waggle.driver.spark.Transfers;
-import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.policy.TokenizerCache;
 import org.waggle.executor.prompt.task.RowTask;
 import org.waggle.executor.score.ScoreWorker;
@@ -107,7 +106,7 @@ record RowRewards(
     /**
      * Sends the executors a scorer for a table without the models' columns.
      *
-     * @param asked the model whose system message states the task for judges; none if the rows do
+     * @param asked the format whose system message states the task for judges; none if the rows do
      * @throws RunException if a reward needs a ground truth, and no column has that role
      */
     static Sent of(
@@ -116,7 +115,7 @@ record RowRewards(
             TextRewards rewards,
             Composer composer,
             @Nullable LabelType label,
-            List<ModelSpec> asked) {
+            List<PromptRecipe> asked) {
         TableColumns columns = TableColumns.of(table);
         RequiredColumns required = RequiredColumns.NONE.with(rewards.declared());
         Map<String, String> roles = reading.roles();
@@ -131,7 +130,7 @@ record RowRewards(
                 reading.withImages(decoder, table, rewards.maySeeImages()),
                 prompts(reading, table.select(values), decoder),
                 required,
-                new ScoreWorker(worker.channels().forPolicies(asked), worker.composer()),
+                worker.forPolicies(asked),
                 label);
         return new Sent(
                 Transfers.broadcast(

@@ -21,6 +21,7 @@ import org.apache.spark.sql.types.StructType;
 import org.apache.spark.storage.StorageLevel;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.spi.Composer;
 import org.waggle.driver.dataset.validation.CodeReaders;
 import org.waggle.driver.dataset.validation.RequiredColumns;
@@ -29,7 +30,6 @@ import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.table.TableScorecard.Slicing;
 import org.waggle.driver.table.scorecard.Scorecard;
-import org.waggle.executor.model.policy.ModelSpec;
 
 /**
  * Evaluates models on the rows of a table, and compares the later ones with the first. Each model appends its columns
@@ -167,11 +167,13 @@ public record TableComparison(String reward, String label, String input, List<St
     }
 
     /** All models are judged on one task, which the first that has a system message states. */
-    private List<ModelSpec> asked(List<Contender> models, Judging judging, TableColumns columns) {
+    private List<PromptRecipe> asked(List<Contender> models, Judging judging, TableColumns columns) {
         return models.stream()
-                .map(contender ->
-                        instructed(contender, models, judging, columns).model().spec())
-                .filter(spec -> spec.prompts().hasSystemMessage())
+                .map(contender -> instructed(contender, models, judging, columns)
+                        .model()
+                        .spec()
+                        .prompts())
+                .filter(PromptRecipe::hasSystemMessage)
                 .limit(1)
                 .toList();
     }

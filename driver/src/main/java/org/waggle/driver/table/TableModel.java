@@ -279,7 +279,7 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
 
     private Dataset<Row> finished(Dataset<Row> rows, String output, TableInputs inputs) {
         Dataset<Row> texts =
-                RowReading.of(model).notedIn(Ending.withOpened(rows, output, model.spec()), output, inputs);
+                RowReading.of(model).notedIn(Ending.withFormat(rows, output, model.spec()), output, inputs);
         return TypedPredictions.of(model).map(typed -> typed.in(texts, output)).orElse(texts);
     }
 

@@ -83,7 +83,7 @@ public record TableRewards(String reward, String prediction, String input, Strin
                 rewards,
                 composer,
                 isTyped ? LabelType.of(output.dataType(), "predictionCol") : declared(columns),
-                List.of());
+                Ending.asked(texts));
         RowRewards.Writer writer = new RowRewards.Writer(tokenizerFiles(table), Ending.opened(texts));
         Dataset<Row> rows = table.select(
                 sent.values(),

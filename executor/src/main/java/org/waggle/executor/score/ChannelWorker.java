@@ -23,7 +23,6 @@ import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
 import org.waggle.executor.call.guard.Guarded;
-import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.prompt.Instruction;
 
 /**
@@ -57,14 +56,9 @@ public record ChannelWorker(
         this(rewards, timeoutSeconds, whenFailed, context, List.of());
     }
 
-    /** Returns a copy for the completions of these policies, [nodes]. */
-    public ChannelWorker forPolicies(List<ModelSpec> policies) {
-        return new ChannelWorker(
-                rewards,
-                timeoutSeconds,
-                whenFailed,
-                context,
-                policies.stream().map(ModelSpec::prompts).toList());
+    /** Returns a copy for the completions of policies with these formats, [nodes]. */
+    public ChannelWorker forPolicies(List<PromptRecipe> formats) {
+        return new ChannelWorker(rewards, timeoutSeconds, whenFailed, context, formats);
     }
 
     /** Returns a copy with other rewards. */

@@ -18,6 +18,7 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Components;
 import org.waggle.common.recipe.FailedReward;
+import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.RewardRecipe;
 import org.waggle.common.spi.Composer;
 import org.waggle.common.spi.Reward;
@@ -48,6 +49,11 @@ public record ScoreWorker(ChannelWorker channels, Guarded<Composer> composer) im
         bound.replaceAll(
                 (name, reward) -> (Reward) Components.replace(reward, FunctionReward.class, FunctionReward::withCode));
         return with(bound);
+    }
+
+    /** As {@link ChannelWorker#forPolicies}. */
+    public ScoreWorker forPolicies(List<PromptRecipe> formats) {
+        return new ScoreWorker(channels.forPolicies(formats), composer);
     }
 
     /** Returns a copy with other rewards of the same names. */

@@ -97,8 +97,7 @@ public record SamplerSpec(String samplerName, String sampler, String rewardName,
     private ScoreWorker worker(RewardRecipe recipe, ModelSpec model, Storage storage, Seed seed) {
         recipe.rewards().values().forEach(each -> requireSupport(rewardName, each, model));
         new ComponentModels(recipe).validated(storage);
-        ScoreWorker worker = ScoreWorker.of(recipe, REWARD_SECONDS, FailedReward.STOP, seed);
-        return new ScoreWorker(worker.channels().forPolicies(List.of(model)), worker.composer());
+        return ScoreWorker.of(recipe, REWARD_SECONDS, FailedReward.STOP, seed).forPolicies(List.of(model.prompts()));
     }
 
     private static void requireSupport(String name, Component component, ModelSpec model) {

@@ -26,6 +26,7 @@ import org.waggle.driver.train.stage.ScoreStage.Scored;
 import org.waggle.driver.train.stage.SelectStage;
 import org.waggle.executor.learn.gradient.ItemWorker;
 import org.waggle.executor.learn.gradient.ReferenceLogRatios;
+import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.score.ChannelWorker;
 import org.waggle.executor.score.ScoreWorker;
 
@@ -141,7 +142,8 @@ public record ReinforcementSource(
                                         phase.steps(),
                                         context.seed(),
                                         context.nodeRecipes().get(node).task().optionalColumns()))
-                        .forPolicies(context.specs()))
+                        .forPolicies(
+                                context.specs().stream().map(ModelSpec::prompts).toList()))
                 .stream()
                 .map(channels -> new ScoreWorker(channels, context.guarded("composer", phase.composer(), phase)))
                 .toList();

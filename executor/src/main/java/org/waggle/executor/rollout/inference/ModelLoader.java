@@ -66,7 +66,7 @@ public record ModelLoader(Storage storage) {
                 new Model(spec, model.weights(), model.base(), hints),
                 precision(source),
                 trained.columns(),
-                new SavedSettings(storage, folder).extract(),
+                trained.extract(),
                 trained.labelType(),
                 trained.limits().orElse(null),
                 found.run().isPresent(),

@@ -30,6 +30,7 @@ import org.waggle.driver.train.stage.Batches;
 import org.waggle.driver.train.stage.RolloutStage;
 import org.waggle.executor.call.guard.Guarded;
 import org.waggle.executor.model.Model;
+import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.model.policy.SlotPlanner;
 import org.waggle.executor.prompt.task.HeldOutSets;
 import org.waggle.executor.rollout.GroupSampler;
@@ -185,7 +186,7 @@ public final class EvaluationStage {
                         timeout,
                         context.recipe().failedRewards(),
                         StepContext.single(seed).with(columns))
-                .forPolicies(context.specs());
+                .forPolicies(context.specs().stream().map(ModelSpec::prompts).toList());
         Sampler sampler = evaluator.search().orElseGet(() -> new PlainSampler(evaluator.sampling()));
         RolloutWorker roller = new RolloutWorker(
                 context.task().with(new EvaluatorTask(task, evaluator)),
