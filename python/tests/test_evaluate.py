@@ -4,6 +4,7 @@ from datetime import date
 
 import pytest
 import waggle
+from datasets import ClassLabel, Dataset
 from pyspark.sql import Row
 from test_manual import TINY_MODEL
 
@@ -118,6 +119,45 @@ def test_data_that_mark_their_held_out_rows_are_scored_on_those(spark, tmp_path)
 
     assert [value(result, "model", "", "accuracy")[1] for result in (folder, column, unmarked)] == [3, 1, 2]
     assert column.unscored == [{"reason": "not held out by column split", "rows": 2}]
+
+
+def _moods(*names):
+    rows = Dataset.from_dict({"text": ["Fine.", "Good.", "Nice.", "Awful."], "mood": [1, 1, 1, 0]})
+    return rows.cast_column("mood", ClassLabel(names=list(names)))
+
+
+@pytest.mark.parametrize(("save", "name"), [(Dataset.to_parquet, "test.parquet"), (Dataset.save_to_disk, "")])
+def test_the_classes_of_stored_files_are_evaluated_by_their_names(save, name, spark, tmp_path):
+    save(_moods("sad", "glad"), str(tmp_path / name))
+
+    result = waggle.evaluate(TINY_MODEL, tmp_path, labelCol="mood", max_tokens=1)
+
+    assert {cell["label"]: cell["rows"] for cell in result.confusion} == {"glad": 3, "sad": 1}
+
+
+def test_files_with_other_class_names_are_refused_only_if_the_column_is_read(spark, tmp_path):
+    for folder, names in [("joy", ["sad", "glad"]), ("irony", ["plain", "ironic"])]:
+        (tmp_path / folder).mkdir()
+        _moods(*names).to_parquet(tmp_path / folder / "rows.parquet")
+    files, differ = str(tmp_path / "*/rows*"), "column 'mood': its class names differ between .*irony.* and .*joy"
+
+    with pytest.raises(waggle.Error, match=differ):
+        waggle.evaluate(TINY_MODEL, files, labelCol="mood", max_tokens=1)
+    with pytest.raises(waggle.Error, match=differ):
+        waggle.Sft(TINY_MODEL, inputCol="text", labelCol="mood", steps=1).fit(files, tmp_path / "run")
+    assert waggle.Model.load(TINY_MODEL).transform(files, "text", max_tokens=1).count() == 8
+
+
+def test_the_numbers_of_a_json_file_are_read_as_written_and_returned_as_numbers(spark, tmp_path):
+    file = tmp_path / "rows.jsonl"
+    file.write_text('{"price": 19.90, "item": {"kg": 1.50}, "answer": 4.0, "text": "19.90 1.50", "reply": "Yes"}')
+    model = waggle.Model.load(TINY_MODEL)
+
+    filled, written = (model.score(file, prompt, "reply").first() for prompt in ("{price} {item.kg}", "text"))
+
+    assert filled.score == written.score
+    assert (filled.price, filled.item.kg, filled.answer) == (19.9, 1.5, 4.0)
+    assert waggle.evaluate(model, file, inputCol="text", reward="random", max_tokens=1).rows.first().price == 19.9
 
 
 def test_an_untrained_model_predicts_the_classes_of_a_file(tmp_path):

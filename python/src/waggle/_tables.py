@@ -23,6 +23,7 @@ from waggle.errors import Error
 
 # The field metadata that the JVM's JsonColumns reads.
 _JSON_PATHS = "waggle.json"
+_DIGITS = "waggle.digits"
 # The field metadata that the JVM's ClassLabels reads.
 _CLASS_NAMES = "waggle.classes"
 # The rows that are transformed twice, to notice a random transform.
@@ -39,7 +40,7 @@ def is_distributed(table: Any) -> bool:
     return hasattr(table, "sparkSession") or hasattr(table, "to_spark")
 
 
-def data_frame(table: Any, *, exact: bool = False) -> DataFrame:
+def data_frame(table: Any, *, exact: bool = False, digits: dict[str, list[str | None]] | None = None) -> DataFrame:
     """Accepts a Spark or pandas DataFrame, a datasets.Dataset, an Arrow table or a list of dicts or Rows.
 
     A Spark type gives all rows the same keys, key order and number types. A column becomes JSON text, which the JVM
@@ -47,6 +48,7 @@ def data_frame(table: Any, *, exact: bool = False) -> DataFrame:
 
     Args:
         exact: Use JSON text wherever a type could change any value, as reward functions receive them all.
+        digits: The JSON texts that stand in for some columns until they are `restored`.
     """
     if is_distributed(table):
         frame: DataFrame = table if hasattr(table, "sparkSession") else table.to_spark()
@@ -60,6 +62,9 @@ def data_frame(table: Any, *, exact: bool = False) -> DataFrame:
         values = [row.get(name) for row in rows]
         require_size(values, str(name))
         field, stored = _column(str(name), values, needs_json(values, exact=exact, padded=_is_padded(table, name)))
+        if digits and name in digits:
+            field = StructField(name, StringType(), metadata={_JSON_PATHS: [""], _DIGITS: field.dataType.json()})
+            stored = digits[name]
         if names := getattr(features.get(name), "names", None):
             field.metadata = {**field.metadata, _CLASS_NAMES: [str(each) for each in names]}
         fields.append(field)
@@ -68,6 +73,12 @@ def data_frame(table: Any, *, exact: bool = False) -> DataFrame:
         raise Error("Invalid table: it has no columns")
     spark, tuples, schema = any_session(), list(zip(*columns, strict=True)), StructType(fields)
     return remote_frame(spark, tuples, schema) if is_remote(spark) else spark.createDataFrame(tuples, schema)
+
+
+def restored(result: DataFrame) -> DataFrame:
+    """Returns a model's result with their own types in the columns for which `data_frame` was given `digits`."""
+    has_digits = any(_DIGITS in field.metadata for field in result.schema)
+    return call(result.sparkSession, "tables.restored", result) if has_digits else result
 
 
 def splits(table: Any, *, hold_out: bool, drop_tests: bool = True) -> tuple[Any, Any, list[Any]]:

@@ -19,7 +19,7 @@ from waggle._files import table_or_files
 from waggle._jvm import JavaObject, active, is_running
 from waggle._params import ArgumentError, AssignableParams, PathLike, param
 from waggle._search import Sampler, reward_spec, sampler_spec
-from waggle._tables import any_session
+from waggle._tables import any_session, restored
 from waggle._transport import Handle, call
 from waggle._warnings import RunWarning, from_json
 from waggle.errors import Error
@@ -293,8 +293,7 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
         stage._handle = self._handle  # Executors keep the weights of this one loaded.
         if environment is None:
             environment = "" if stage.getOrDefault(stage.replyCol) else self._trained_environment(dataset.sparkSession)
-        table: DataFrame = call(dataset.sparkSession, "models.transform", stage._reference(), dataset, environment, reward)
-        return table
+        return restored(call(dataset.sparkSession, "models.transform", stage._reference(), dataset, environment, reward))
 
     @classmethod
     def _of_training(cls, spark: SparkSession, run: str) -> Model:

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.apache.spark.sql.types.Metadata;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -258,6 +259,34 @@ class RowHintsIT {
         assertThat(shown(task, "sft")).contains("[[odd").doesNotContain("hint");
         assertThat(shown(task, GRPO, "rewards.r=exact-match")).contains("odd");
         assertThat(shown(task, GRPO)).doesNotContain("odd");
+        String judge = "rewards.r={type: judge, model: policy, question: Right, shows-answer: %s}";
+        assertThat(shown(task, GRPO, judge.formatted(true))).contains("odd");
+        assertThat(shown(task, GRPO, judge.formatted(false))).doesNotContain("odd");
+    }
+
+    @Test
+    void theNamesOfClassesSayWhichCompletionIsGood() throws IOException {
+        Map<String, Boolean> isFirstGood = Map.of(
+                "'desirable', 'undesirable'", true,
+                "'correct', 'wrong'", true,
+                "'wrong', 'correct'", false,
+                "'False', 'True'", false,
+                "'0', '1'", false,
+                "'neg', 'pos'", false);
+        for (Map.Entry<String, Boolean> names : isFirstGood.entrySet()) {
+            String classes = "{'waggle.classes': [%s]}".formatted(names.getKey());
+            SharedSpark.session()
+                    .sql("from values ('Hi', 'A', 0), ('Ho', 'B', 1) t(prompt, completion, label)")
+                    .withMetadata("label", Metadata.fromJson(classes.replace('\'', '"')))
+                    .createOrReplaceGlobalTempView("ratings");
+            assertThat(shown(
+                            "{type: table, name: global_temp.ratings, held-out: 0, columns: {prompt: prompt,"
+                                    + " completion: completion, label: label}}",
+                            "sft"))
+                    .as(classes)
+                    .contains(names.getValue() ? "[[A" : "[[B")
+                    .doesNotContain(names.getValue() ? "[[B" : "[[A");
+        }
     }
 
     @Test

@@ -1,17 +1,22 @@
 package org.waggle.driver.table;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import org.apache.spark.api.java.function.MapFunction;
 import org.apache.spark.api.java.function.MapPartitionsFunction;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Encoders;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.types.ArrayType;
+import org.apache.spark.sql.types.DoubleType;
+import org.apache.spark.sql.types.StringType;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.waggle.common.failure.FailureKind;
@@ -20,9 +25,12 @@ import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.imagefolder.ImageColumns;
 import org.waggle.driver.dataset.reader.JsonColumns;
+import org.waggle.driver.dataset.reader.LineDecoder;
 import org.waggle.driver.dataset.reader.RowDecoder;
 import org.waggle.driver.dataset.reader.RowLocation;
 import org.waggle.driver.dataset.schema.BadRow;
+import org.waggle.driver.dataset.schema.RowValues;
+import org.waggle.driver.dataset.source.ClassLabels;
 import org.waggle.driver.dataset.source.DataOrigin;
 import org.waggle.driver.dataset.source.DataOrigins;
 import org.waggle.driver.dataset.source.FileSchemaInference;
@@ -120,26 +128,53 @@ public final class FileRows {
 
     /**
      * Returns the rows of any format as a table. In files without types, a list or an object stays JSON text, since a
-     * Spark type would give all rows the same keys and sort them.
+     * Spark type would give all rows the same keys and sort them. So does a fraction, until
+     * {@link JsonColumns#restored}.
      */
     public Dataset<Row> all() {
         if (isTable()) {
-            return withImageFolder(table());
+            return withNotes(table());
         }
         Dataset<String> lines = json("").as(Encoders.STRING());
         StructField[] fields = Stream.of(spark.read().json(lines).schema().fields())
-                .map(field -> field.dataType() instanceof StructType || field.dataType() instanceof ArrayType
-                        ? JsonColumns.ofText(field.name())
-                        : field)
+                .map(FileRows::unchanged)
                 .toArray(StructField[]::new);
-        return withImageFolder(spark.read().schema(new StructType(fields)).json(lines));
+        List<String> texts = Stream.of(fields)
+                .filter(field -> field.dataType() instanceof StringType)
+                .map(StructField::name)
+                .toList();
+        MapFunction<String, String> quoting = line -> quoted(line, texts);
+        return withNotes(spark.read().schema(new StructType(fields)).json(lines.map(quoting, Encoders.STRING())));
+    }
+
+    private static StructField unchanged(StructField field) {
+        if (field.dataType() instanceof DoubleType) {
+            return JsonColumns.withDigits(field);
+        }
+        return field.dataType() instanceof StructType || field.dataType() instanceof ArrayType
+                ? JsonColumns.ofText(field.name())
+                : field;
+    }
+
+    /** Spark would write the text of a fraction anew, from a double. */
+    private static String quoted(String line, List<String> columns) throws JsonProcessingException {
+        ObjectNode row = (ObjectNode) LineDecoder.JSON.readTree(line);
+        columns.stream().filter(row::hasNonNull).forEach(name -> row.put(name, RowValues.shown(row.get(name))));
+        return row.toString();
+    }
+
+    /** Notes in the metadata of these files' rows what training takes from the files: class names and the folder. */
+    public Dataset<Row> withNotes(Dataset<Row> rows) {
+        return withImageFolder(ClassLabels.of(
+                        HadoopSettings.storage(spark), task(Map.of(RowTask.PROMPT, ImageColumns.NO_PROMPT)), files)
+                .notedIn(rows));
     }
 
     /**
      * Lets the images in these files' rows have paths relative to their folder, as in training. Any column can carry
      * that folder, and types do not show which holds conversations with images.
      */
-    public Dataset<Row> withImageFolder(Dataset<Row> rows) {
+    private Dataset<Row> withImageFolder(Dataset<Row> rows) {
         List<String> names = List.of(rows.columns());
         return TableSchemaInference.promptImageColumn(rows.schema())
                 .or(() -> names.stream()

@@ -2,10 +2,7 @@ package org.waggle.driver.table;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.types.StructType;
 import org.waggle.driver.dataset.label.LabelType;
@@ -19,9 +16,7 @@ import org.waggle.driver.dataset.validation.NamedClasses;
 /** Replaces the labels in a column with the texts that a model has learned to write for them. */
 record LabelTexts(RowDecoder decoder, String column, LabelType type) implements RowDecoder.Wrapper {
     static RowDecoder of(RowDecoder decoder, StructType table, String column, LabelType type) {
-        Map<String, List<String>> classes = new TreeMap<>(ClassLabels.of(table).names());
-        classes.keySet().removeIf(name -> !name.equalsIgnoreCase(column));
-        return new LabelTexts(new NamedClasses(decoder, classes), column, type);
+        return new LabelTexts(new NamedClasses(decoder, ClassLabels.of(table).ofColumn(column)), column, type);
     }
 
     @Override

@@ -23,6 +23,7 @@ import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.spi.Composer;
+import org.waggle.driver.dataset.reader.JsonColumns;
 import org.waggle.driver.dataset.validation.CodeReaders;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.spark.Actions;
@@ -90,7 +91,8 @@ public record TableComparison(String reward, String label, String input, List<St
             }
             Dataset<Row> scored = scored(rows, test, models, scorer);
             Scorecard scorecard = new TableScorecard(scored, col(RESULT)).of(names, judging, slicings);
-            return new EvaluatedTable(withStructs(scored, names, judging.label() != null), scorecard);
+            return new EvaluatedTable(
+                    JsonColumns.restored(withStructs(scored, names, judging.label() != null)), scorecard);
         } finally {
             stages.forEach(stage -> Transfers.unpersist(stage, false));
         }

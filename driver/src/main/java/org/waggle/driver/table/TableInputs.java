@@ -7,11 +7,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.types.ArrayType;
+import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
@@ -100,11 +102,19 @@ record TableInputs(
                                 role -> TableRoles.isPrompt(role.getKey()) && table.areSame(role.getValue(), column)));
     }
 
-    /** Returns the columns of a result, which tell the data's folder only if rewards may need it for images. */
-    StructType passedOn(StructType result) {
-        return readsImages(model) || imageColumn(table, Map.of()).isPresent()
-                ? result
-                : MediaReferences.withoutNotes(result);
+    /**
+     * Gives a result's columns their metadata, such as class names, which Spark drops in a map. It tells the data's
+     * folder only if rewards may need it for images.
+     */
+    Dataset<Row> passedOn(Dataset<Row> rows, StructType result) {
+        boolean hasImages = readsImages(model) || imageColumn(table, Map.of()).isPresent();
+        StructField[] fields = (hasImages ? result : MediaReferences.withoutNotes(result)).fields();
+        // Columns are taken by position, because a join may have repeated their names.
+        return rows.toDF(
+                        IntStream.range(0, fields.length).mapToObj(i -> "c" + i).toArray(String[]::new))
+                .select(IntStream.range(0, fields.length)
+                        .mapToObj(i -> col("c" + i).as(fields[i].name(), fields[i].metadata()))
+                        .toArray(Column[]::new));
     }
 
     private static boolean hasTemplate(InferenceModel model) {

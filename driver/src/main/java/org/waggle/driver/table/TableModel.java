@@ -387,6 +387,6 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
             session.applyToTask();
             return new RowsWithColumns(rows, sent.value(), name, work, layout, setting);
         };
-        return encoded.rows().mapPartitions(append, Encoders.row(inputs.passedOn(result)));
+        return inputs.passedOn(encoded.rows().mapPartitions(append, Encoders.row(result)), result);
     }
 }

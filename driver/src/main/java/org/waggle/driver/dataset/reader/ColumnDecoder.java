@@ -35,6 +35,8 @@ public record ColumnDecoder(List<Column> columns, boolean hasStructArguments) im
     enum Kind {
         /** Kept as a string. */
         TEXT,
+        /** As {@link #TEXT}, but a number in its JSON text keeps its digits, as in the file that it came from. */
+        DIGITS,
         /** Parsed as a number, dropping the exponent and trailing zeros that Spark prints for fractional types. */
         NUMBER,
         /** Parsed as JSON. */
@@ -60,12 +62,12 @@ public record ColumnDecoder(List<Column> columns, boolean hasStructArguments) im
         }
         JsonNode value = JsonColumns.parsed(ofKind(column, text), column.jsonPaths());
         // A number reads the same whether or not other rows make its column JSON.
-        return value.isNumber() ? number(value.asText()) : value;
+        return value.isNumber() && column.kind() != Kind.DIGITS ? number(value.asText()) : value;
     }
 
     private static JsonNode ofKind(Column column, String text) throws BadRow {
         return switch (column.kind()) {
-            case TEXT -> JSON.getNodeFactory().textNode(text);
+            case TEXT, DIGITS -> JSON.getNodeFactory().textNode(text);
             case NUMBER -> number(text);
             case JSON -> tree(column, text);
         };

@@ -47,7 +47,8 @@ public final class ColumnText {
 
     /** Describes how to decode the text of {@link #of}. */
     public static ColumnDecoder.Column decoded(StructField field) {
-        return new ColumnDecoder.Column(field.name(), kind(field.dataType()), JsonColumns.paths(field));
+        Kind kind = field.metadata().contains(JsonColumns.DIGITS_KEY) ? Kind.DIGITS : kind(field.dataType());
+        return new ColumnDecoder.Column(field.name(), kind, JsonColumns.paths(field));
     }
 
     static Column isOversized(StructField field) {

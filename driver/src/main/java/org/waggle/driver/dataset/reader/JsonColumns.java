@@ -1,13 +1,24 @@
 package org.waggle.driver.dataset.reader;
 
+import static org.apache.spark.sql.functions.col;
+import static org.apache.spark.sql.functions.concat;
+import static org.apache.spark.sql.functions.from_json;
+import static org.apache.spark.sql.functions.lit;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
+import org.apache.spark.sql.Column;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.Metadata;
 import org.apache.spark.sql.types.MetadataBuilder;
 import org.apache.spark.sql.types.StructField;
+import org.apache.spark.sql.types.StructType;
 
 /**
  * Finds the values of a table that are JSON text. A Spark type would give all rows the same keys, key order and number
@@ -19,7 +30,42 @@ import org.apache.spark.sql.types.StructField;
 public final class JsonColumns {
     static final String KEY = "waggle.json";
 
+    /** Marks JSON text whose numbers keep the digits that a file gave them. Its value is the type in a result. */
+    static final String DIGITS_KEY = "waggle.digits";
+
     private JsonColumns() {}
+
+    /** Returns a column as JSON text in which {@code 4.0} and {@code 19.90} stay as they are written. */
+    public static StructField withDigits(StructField field) {
+        Metadata marks = new MetadataBuilder()
+                .withMetadata(ofText(field.name()).metadata())
+                .putString(DIGITS_KEY, field.dataType().json())
+                .build();
+        return DataTypes.createStructField(field.name(), DataTypes.StringType, true, marks);
+    }
+
+    /** Gives the columns of {@link #withDigits} their own types back, once prompts and rewards have read them. */
+    public static Dataset<Row> restored(Dataset<Row> rows) {
+        Dataset<Row> result = rows;
+        for (StructField field : rows.schema().fields()) {
+            DataType type = field.metadata().contains(DIGITS_KEY)
+                    ? DataType.fromJson(field.metadata().getString(DIGITS_KEY))
+                    : field.dataType();
+            if (!type.equals(field.dataType())) {
+                // Spark parses only objects and lists.
+                Column object = concat(lit("{\"value\":"), col(RowColumns.quoted(field.name())), lit("}"));
+                Column value =
+                        from_json(object, new StructType().add("value", type)).getField("value");
+                MetadataBuilder others = new MetadataBuilder().withMetadata(field.metadata());
+                result = result.withColumn(
+                        field.name(),
+                        value.as(
+                                field.name(),
+                                others.remove(KEY).remove(DIGITS_KEY).build()));
+            }
+        }
+        return result;
+    }
 
     /** Returns the paths within a field that are marked as JSON text. */
     public static List<String> paths(StructField field) {

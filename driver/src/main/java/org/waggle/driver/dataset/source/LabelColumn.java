@@ -143,7 +143,7 @@ public record LabelColumn(String path, @Nullable LabelType trained) implements S
     }
 
     private boolean hasNames(ClassLabels classes) {
-        return classes.names().keySet().stream().anyMatch(path::equalsIgnoreCase);
+        return !classes.ofColumn(path).isEmpty();
     }
 
     /** Returns the type that a table declares for the labels; empty if it has none, or they are JSON text. */

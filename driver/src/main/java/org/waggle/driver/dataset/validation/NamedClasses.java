@@ -5,37 +5,74 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.primitives.Longs;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.spark.sql.Row;
+import org.waggle.common.recipe.Components;
+import org.waggle.common.spi.Reward;
 import org.waggle.driver.dataset.format.DatasetFormats;
 import org.waggle.driver.dataset.reader.RowDecoder;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.source.ClassLabels;
+import org.waggle.executor.prompt.task.Labels;
 import org.waggle.executor.prompt.task.RowTask;
+import org.waggle.executor.score.OwnRowsOnly;
+import org.waggle.executor.score.reward.judge.JudgeReward;
 
 /**
- * Replaces the class indices that a model would have to write with the names of their classes.
+ * Replaces the class indices that a model would have to write, or that rate a completion, with the names of their
+ * classes.
  *
  * @param names the class names of each such column
  */
 public record NamedClasses(RowDecoder decoder, Map<String, List<String>> names) implements RowDecoder.Wrapper {
     /**
-     * Returns a decoder that names the classes in the completion's and the answer's column. Indices stay if they point
-     * to the choices of a question, or if only the user's code reads them.
+     * Returns a decoder that names the classes in the completion's, the answer's and the label's column. Indices stay
+     * if they point to the choices of a question, or if only the user's code reads them.
+     *
+     * @throws org.waggle.common.failure.RunException if the names of such a column differ between files
      */
     public static RowDecoder of(
             RowDecoder decoder, Map<String, String> roles, RequiredColumns required, ClassLabels classes) {
         Consumers consumers = required.consumers();
         boolean isWritten = consumers.imitate()
-                || consumers.train().rewards().values().stream().anyMatch(Consumers::needsAnswer);
-        Map<String, List<String>> names = new TreeMap<>(classes.names());
-        names.keySet()
-                .removeIf(column -> Stream.of(RowTask.COMPLETION, RowTask.ANSWER)
-                        .noneMatch(role -> column.equalsIgnoreCase(roles.get(role))));
-        return names.isEmpty() || !isWritten || DatasetFormats.hasChoices(roles)
-                ? decoder
-                : new NamedClasses(decoder, names);
+                || Stream.of(consumers.train(), consumers.heldOut())
+                        .flatMap(split -> split.rewards().values().stream())
+                        .anyMatch(NamedClasses::readsAnswer);
+        Map<String, List<String>> names = new TreeMap<>();
+        if (isWritten || required.label()) {
+            classes.ofColumn(roles.getOrDefault(RowTask.LABEL, ""))
+                    .forEach((column, own) -> ratings(own).ifPresent(words -> names.put(column, words)));
+        }
+        if (isWritten && !DatasetFormats.hasChoices(roles)) {
+            Stream.of(RowTask.COMPLETION, RowTask.ANSWER)
+                    .forEach(role -> names.putAll(classes.ofColumn(roles.getOrDefault(role, ""))));
+        }
+        return names.isEmpty() ? decoder : new NamedClasses(decoder, names);
+    }
+
+    private static boolean readsAnswer(Reward reward) {
+        return Components.all(OwnRowsOnly.unwrapped(reward), Reward.class).stream()
+                .anyMatch(part ->
+                        Consumers.needsAnswer(part) || (part instanceof JudgeReward judge && judge.showsAnswer()));
+    }
+
+    /**
+     * Returns the label of each class; empty if the names do not say which is good, so that the index decides. Of two
+     * classes, one label word tells both, as in {@code correct} and {@code wrong}.
+     */
+    private static Optional<List<String>> ratings(List<String> classes) {
+        if (classes.equals(List.of("1", "0"))) {
+            return Optional.of(classes);
+        }
+        return classes.stream()
+                .filter(Labels::isWord)
+                .findFirst()
+                .map(word -> Labels.isNegative(word) ? "1" : "0")
+                .map(opposite -> classes.stream()
+                        .map(name -> Labels.isWord(name) || classes.size() > 2 ? name : opposite)
+                        .toList());
     }
 
     @Override

@@ -11,6 +11,7 @@ import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.storage.LiteralPaths;
 import org.waggle.driver.dataset.layout.NamedSplits;
+import org.waggle.driver.dataset.reader.JsonColumns;
 import org.waggle.driver.spark.files.DriverFiles;
 import org.waggle.driver.table.ExampleTokens;
 import org.waggle.driver.table.FileRows;
@@ -33,7 +34,7 @@ record TableCalls(Caller caller) {
     @Nullable
     Dataset<Row> typed(String path, String splits) {
         FileRows files = new FileRows(caller.spark(), path, FileRows.Splits.valueOf(splits));
-        return files.isTable() ? files.withImageFolder(files.table()) : null;
+        return files.isTable() ? files.withNotes(files.table()) : null;
     }
 
     /** Returns the rows of one Parquet file on the driver's disk, which Spark reads in their order. */
@@ -49,8 +50,12 @@ record TableCalls(Caller caller) {
         return new FileRows(caller.spark(), path, FileRows.Splits.valueOf(splits)).json(prompts);
     }
 
-    Dataset<Row> withImageFolder(String path, String splits, Dataset<Row> rows) {
-        return new FileRows(caller.spark(), path, FileRows.Splits.valueOf(splits)).withImageFolder(rows);
+    Dataset<Row> withNotes(String path, String splits, Dataset<Row> rows) {
+        return new FileRows(caller.spark(), path, FileRows.Splits.valueOf(splits)).withNotes(rows);
+    }
+
+    Dataset<Row> restored(Dataset<Row> rows) {
+        return JsonColumns.restored(rows);
     }
 
     /** Opens {@link ExampleTokens}, and returns its EOS token. */
