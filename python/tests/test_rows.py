@@ -99,6 +99,20 @@ def test_no_copy_of_a_dataset_dicts_test_question_is_trained_on(spark, tmp_path,
     assert sorted(row.prompt for row in trained) == ["1+0", "1+1"]
 
 
+def test_a_dataset_dict_holds_out_only_what_the_initial_model_has_not_learned(spark, tmp_path):
+    def rows(*numbers):
+        return Dataset.from_dict({"prompt": [f"1+{n}" for n in numbers], "completion": ["1"] * len(numbers)})
+
+    def held_out(run):
+        return sorted(row.prompt for row in spark.read.parquet(str(tmp_path / run / "data/held-out-*.parquet")).collect())
+
+    later = waggle.Sft(waggle.Sft(MODEL, steps=1).fit(rows(0, 1), tmp_path / "first"), steps=1)
+    later.fit(DatasetDict(train=rows(2, 3), test=rows(1, 4)), tmp_path / "dict")
+    later.fit(rows(2, 3), tmp_path / "stated", eval_dataset=rows(1, 4))
+    assert held_out("dict") == ["1+4"]
+    assert held_out("stated") == ["1+1", "1+4"]
+
+
 def test_splits_are_chosen_as_in_a_folder(spark):
     def chosen(*names):
         table = DatasetDict({name: Dataset.from_dict({"text": [name]}) for name in names})

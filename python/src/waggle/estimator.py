@@ -364,6 +364,8 @@ class Method(Estimator[Model], CommonSettings, AssignableParams, SavedParams):
         """Describes the training for the JVM. Code is pickled into the scratch folder, which must last until it has started."""
         values = self._values()
         environment = Environment.taken_from(values)
+        # The driver tells by a view's name whether the user has chosen the held-out rows, or a DatasetDict has.
+        prefix = "waggle_split" if held_out is None else "waggle_eval"
         dataset, held_out, tests = _with_splits(dataset, held_out, values)
         warn_of_random_transform(dataset, lambda _: values.get("num_train_epochs", 2) > 1)
         base, output = values.pop("output_dir", None), values.pop("outputCol", None)
@@ -381,7 +383,7 @@ class Method(Estimator[Model], CommonSettings, AssignableParams, SavedParams):
         views: dict[str, DataFrame] = {}
         if dataset is None and (columns or held_out is not None):
             raise ArgumentError(f"Cannot use {next(iter(columns), 'eval_dataset')} without training data")
-        task = _file_task(spark, dataset, held_out) if table is None else _table_task(held_out, tests, views)
+        task = _file_task(spark, dataset, held_out) if table is None else _table_task(held_out, tests, views, prefix)
         task += [override(keyword, _COLUMN_KEYS[keyword], column) for keyword, column in columns.items()]
         values = _with_paths(spark, values)
         script = self._script or Script()
@@ -471,9 +473,9 @@ def _file_task(spark: SparkSession, path: Any, held_out: object) -> list[str]:
     return [*task, override("eval_dataset", "task.held-out", held_out_keys(held_out, files))]
 
 
-def _table_task(held_out: object, tests: list[Any], views: dict[str, DataFrame]) -> list[str]:
+def _table_task(held_out: object, tests: list[Any], views: dict[str, DataFrame], prefix: str) -> list[str]:
     def view(one: object) -> str:
-        name = f"waggle_eval_{uuid.uuid4().hex}"
+        name = f"{prefix}_{uuid.uuid4().hex}"
         views[name] = data_frame(one, exact=True)
         return name
 

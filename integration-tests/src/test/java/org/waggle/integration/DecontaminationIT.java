@@ -159,8 +159,8 @@ class DecontaminationIT {
         String measured = sums.problem(new Seed(0), Split.HELD_OUT, 7).prompt();
         String benchmark = file("benchmark.csv", Stream.of("id,question", "1," + words(0, 9)));
         String trained = file("train.txt", Stream.of("Hello! " + measured, words(0, 9) + " yes", "clean"));
-        RequiredColumns required =
-                new RequiredColumns(false, false, false, new TreeMap<>(), new TreeMap<>(), sums, Consumers.NONE);
+        RequiredColumns required = new RequiredColumns(
+                false, false, false, new TreeMap<>(), new TreeMap<>(), sums, Consumers.NONE, List.of());
 
         Task task =
                 opened(dataset(trained, new HeldOut.Share(0), new Decontamination.NGrams(0.5, 8, benchmark)), required);
@@ -185,7 +185,8 @@ class DecontaminationIT {
 
         Task task = opened(
                 own,
-                new RequiredColumns(false, false, false, new TreeMap<>(), new TreeMap<>(), measured, Consumers.NONE));
+                new RequiredColumns(
+                        false, false, false, new TreeMap<>(), new TreeMap<>(), measured, Consumers.NONE, List.of()));
 
         assertThat(trained(task)).containsExactly("Who?");
     }
@@ -219,7 +220,7 @@ class DecontaminationIT {
         String measured = sums.problem(new Seed(0), Split.HELD_OUT, 7).prompt();
         String trained = file("train.txt", Stream.of("Hello! " + measured, "clean"));
         RequiredColumns required = new RequiredColumns(
-                false, false, false, new TreeMap<>(), new TreeMap<>(), new Asked(sums), Consumers.NONE);
+                false, false, false, new TreeMap<>(), new TreeMap<>(), new Asked(sums), Consumers.NONE, List.of());
 
         Task task = opened(new Asked(dataset(trained, new HeldOut.Share(0), HALF)), required);
 

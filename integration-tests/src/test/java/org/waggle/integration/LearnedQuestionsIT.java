@@ -182,6 +182,18 @@ class LearnedQuestionsIT {
         assertThat(scored(run, file("asked.jsonl", 0, 6, TEXT::formatted))).containsExactly(3, 4, 5);
     }
 
+    @Test
+    void packedQuestionsAreLearned() throws IOException {
+        String keys = """
+                evaluators: {}, phases: [{type: sft, steps: 1}],
+                task: {path: '%s', held-out: 0, max-tokens: 256, preprocessing: {type: trl, packing: bfd}}""".formatted(file("packed.jsonl", 0, 6, FRAMED::formatted));
+        String run = folder.resolve("packed").toString();
+        Waggle.Outcome outcome = waggle("train", recipe("packed", keys).toString(), "--run=" + run);
+        assertThat(outcome.code()).as(outcome.err()).isZero();
+
+        assertThat(scored(run, file("unpacked.jsonl", 0, 8, TEXT::formatted))).containsExactly(6, 7);
+    }
+
     private static Path recipe(String name, String keys) throws IOException {
         return Files.writeString(
                 folder.resolve(name + ".yaml"),

@@ -85,6 +85,49 @@ class SameQuestionsIT {
                 .contains("28 to train on, 0 held out, 12 dropped as held out elsewhere");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"check", "train"})
+    void aModelTrainsOnNoQuestionThatOneOfItsPhasesHoldsOut(String command) throws IOException {
+        IntFunction<String> row = n -> chat("Be brief", n + "+1=");
+        file("first/train.jsonl", 0, 20, row);
+        file("first/validation.jsonl", 20, 22, row);
+        file("first/test.jsonl", 22, 25, row);
+        Path all = file("all.jsonl", 0, 40, TEXT::formatted);
+        Path pairs = file("pairs.jsonl", 0, 40, "{'prompt':'%d+1=','chosen':'1','rejected':'2'}"::formatted);
+        file("last/train.jsonl", 10, 40, row);
+        file("last/test.jsonl", 0, 7, row);
+        Path recipe = Files.writeString(folder.resolve("recipe.yaml"), """
+                models: {policy: '%1$s', judge: '%1$s'}
+                task: {path: '%2$s', held-out: 0}
+                evaluators: {}
+                phases:
+                  - {type: sft, name: first, model: policy, steps: 1, task: '%3$s/first'}
+                  - {type: reward-model, model: judge, steps: 1, task: {path: '%4$s', held-out: 0}}
+                  - {type: sft, name: shared, model: policy, steps: 1}
+                  - {type: sft, name: last, model: policy, steps: 1, task: '%3$s/last'}
+                """.formatted(data.model(), all, folder, pairs));
+
+        Waggle.Outcome outcome = command.equals("check")
+                ? Waggle.spark(SharedSpark.MASTER, command, recipe.toString())
+                : Waggle.spark(SharedSpark.MASTER, command, recipe.toString(), "--run=" + folder.resolve("run"));
+
+        assertThat(outcome.out() + outcome.err())
+                .contains(
+                        "13 to train on, 2 held out, 7 dropped as held out elsewhere",
+                        "40 to train on, 0 held out",
+                        "28 to train on, 0 held out, 12 dropped as held out elsewhere",
+                        "25 to train on, 7 held out, 5 dropped as held out elsewhere");
+    }
+
+    @Test
+    void theRunsTaskLosesThePromptsThatAPhaseHoldsOutByHash() throws IOException {
+        Path run = file("qa.jsonl", 0, 20, TEXT::formatted);
+        Path own = file("chats.jsonl", 0, 20, n -> chat("Be brief", n + "+1="));
+
+        assertThat(checked("{path: '%s', held-out: 0}".formatted(run), own, 6))
+                .contains("14 to train on, 0 held out, 6 dropped as held out elsewhere", "14 to train on, 6 held out");
+    }
+
     @Test
     void aPhaseKeepsOtherProblemsInSystemMessages() throws IOException {
         Path chats = file("chats.jsonl", 0, 20, n -> chat(n + "+1=", "Solve"));
@@ -161,13 +204,17 @@ class SameQuestionsIT {
     }
 
     private String checked(String task, Path own) throws IOException {
+        return checked(task, own, 0);
+    }
+
+    private String checked(String task, Path own, int heldOut) throws IOException {
         Path recipe = Files.writeString(
                 folder.resolve("recipe.yaml"), """
                 models: {policy: '%s'}
                 task: %s
                 rewards: finished
-                phases: [{type: sft, task: {path: '%s', held-out: 0}}, %s]
-                """.formatted(data.model(), task, own, DataPreview.GRPO));
+                phases: [{type: sft, task: {path: '%s', held-out: %d}}, %s]
+                """.formatted(data.model(), task, own, heldOut, DataPreview.GRPO));
         Waggle.Outcome outcome = Waggle.spark(SharedSpark.MASTER, "check", recipe.toString());
         return outcome.out() + outcome.err();
     }

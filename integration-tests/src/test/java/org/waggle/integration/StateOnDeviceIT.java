@@ -123,7 +123,8 @@ class StateOnDeviceIT {
             new TrainingLoop(
                             new Phases(
                                     context,
-                                    new PhaseTasks(context, run, storage, UnaryOperator.identity(), told -> {}),
+                                    new PhaseTasks(
+                                            context, context.recipe(), run, UnaryOperator.identity(), told -> {}),
                                     initial,
                                     update,
                                     samples,

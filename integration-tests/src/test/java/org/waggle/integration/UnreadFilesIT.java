@@ -57,6 +57,7 @@ class UnreadFilesIT {
         train#.jsonl | train_extra#.jsonl
         train.jsonl | extra#.parquet
         train.jsonl | test.csv
+        train.jsonl validation.jsonl | test.csv
         train.jsonl test.jsonl | extra.jsonl
         train.jsonl test.jsonl | more/b.json
         train_2025.jsonl test.jsonl | train_2024.csv
@@ -92,7 +93,9 @@ class UnreadFilesIT {
                 "plain_text/train#.jsonl plain_text/test#.jsonl plain_text/unsupervised#.jsonl",
                 "full/train#.jsonl full/validation#.jsonl full/test#.jsonl full/prompt#.jsonl",
                 "_SUCCESS _committed_1 .part-00000.json.crc lang=en/part-00000-1f.c000.json",
-                "train.jsonl train.csv train.jsonl.xz data/train#.parquet validation.jsonl test.csv",
+                "train.jsonl train.csv train.jsonl.xz data/train#.parquet validation.jsonl test.jsonl test.csv",
+                "train.jsonl validation.jsonl test.jsonl test_ids.txt",
+                "train.jsonl test.jsonl dev.csv",
                 "data/train#.jsonl train.csv data.zip images/a.png images.tar.gz paper.pdf requirements.txt",
                 "helpful-base/train.jsonl helpful-base/test.jsonl red-team-attempts/red_team_attempts.jsonl",
                 "sums.json/part-0.json sums.csv",

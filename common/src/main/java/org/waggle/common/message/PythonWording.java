@@ -31,7 +31,7 @@ public record PythonWording(
     public String of(String marked) {
         return Term.print(marked, this::words)
                 .replaceAll("waggle_table_[0-9a-f]{32}", "the DataFrame")
-                .replaceAll("waggle_eval_[0-9a-f]{32}", "eval_dataset")
+                .replaceAll("waggle_(?:eval|split)_[0-9a-f]{32}", "eval_dataset")
                 .replaceAll("(?<![^\\s\"'(])/[^\\s\"']*/\\.waggle-uploads/[0-9a-f-]{36}", "");
     }
 

@@ -64,8 +64,8 @@ public record ChangedData(JavaSparkContext spark, RunFolder run, Log log) {
         for (Recipe part : recipe.parts()) {
             for (PhaseRecipe phase :
                     part.phases().stream().filter(PhaseRecipe::hasOwnTask).toList()) {
-                found.addAll(
-                        compare(part, phase.task(), RequiredColumns.of(part, phase), run.dataOfPhase(phase.name())));
+                found.addAll(compare(
+                        part, phase.task(), RequiredColumns.of(recipe, part, phase), run.dataOfPhase(phase.name())));
             }
         }
         return found.stream().distinct().toList();

@@ -1,8 +1,12 @@
 package org.waggle.driver.dataset;
 
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -32,11 +36,14 @@ import org.waggle.driver.dataset.snapshot.SnapshotTask;
 import org.waggle.driver.dataset.snapshot.UnseenRows;
 import org.waggle.driver.dataset.validation.DataRules;
 import org.waggle.driver.dataset.validation.RequiredColumns;
+import org.waggle.driver.dataset.validation.RequiredColumns.Sibling;
 import org.waggle.driver.dataset.validation.RowStatus;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.prompt.task.DerivedTask;
 import org.waggle.executor.prompt.task.HeldOut;
+import org.waggle.executor.prompt.task.Preprocessing;
+import org.waggle.executor.prompt.task.Query;
 import org.waggle.executor.prompt.task.RowTask;
 import org.waggle.executor.prompt.task.Table;
 import org.waggle.executor.prompt.task.Unpaired;
@@ -171,7 +178,53 @@ public final class Datasets {
     private static SnapshotManifest written(Snapshot snapshot, Path folder, Log log) {
         HadoopSettings.storage(snapshot.spark()).delete(folder);
         UnseenRows rows = new UnseenRows(snapshot.required().consumers().starts());
-        return preparing(snapshot, log, () -> rows.writeToTrain(snapshot, folder));
+        return amongSiblings(snapshot, log, (other, scratch) -> {}, own -> rows.writeToTrain(own, folder));
+    }
+
+    /**
+     * Prepares a dataset while its siblings are open. Each is snapshotted into a temporary folder, since two datasets
+     * need each other's held-out rows, so that neither can wait for the other's final snapshot.
+     *
+     * @param before may write a sibling's snapshot in another way
+     */
+    private static <T> T amongSiblings(
+            Snapshot snapshot, Log log, BiConsumer<Snapshot, Path> before, Function<Snapshot, T> work) {
+        RequiredColumns required = snapshot.required();
+        List<Sibling> unopened = required.siblings().stream()
+                .filter(sibling -> mayLeak(snapshot.settings(), DerivedTask.source(sibling.task())))
+                .toList();
+        if (unopened.isEmpty()) {
+            return preparing(snapshot, log, () -> work.apply(snapshot));
+        }
+        try (TemporaryData scratch = new TemporaryData(snapshot.spark())) {
+            List<Sibling> opened = new ArrayList<>();
+            for (Sibling sibling : unopened) {
+                Path folder = new Path(scratch.folder(), "sibling-" + unopened.indexOf(sibling));
+                try {
+                    Snapshot other = snapshot(snapshot.spark(), sibling.task(), snapshot.model(), sibling.required())
+                            .orElseThrow();
+                    before.accept(other, folder);
+                    opened.add(new Sibling(opened(other, folder, log.progressOnly()), sibling.required()));
+                } catch (RunException e) {
+                    // Its own phase reports unusable data, and a begun run continues although they are gone.
+                    if (e.kind() != FailureKind.INPUT) {
+                        throw e;
+                    }
+                }
+            }
+            Snapshot own =
+                    new Snapshot(snapshot.spark(), snapshot.settings(), snapshot.model(), required.among(opened));
+            return preparing(own, log, () -> work.apply(own));
+        }
+    }
+
+    /** A query has no rows yet. Equal settings hold out the same rows, unless those are counted among the usable. */
+    private static boolean mayLeak(RowTask own, Task sibling) {
+        return own.preprocessing() instanceof Preprocessing.Standard
+                && sibling instanceof RowTask other
+                && !(other instanceof Query)
+                && !other.heldOut().equals(new HeldOut.Share(0))
+                && (!other.equals(own) || other.heldOut() instanceof HeldOut.Count);
     }
 
     /** Snapshots a dataset to evaluate on. {@link #opened} then reuses that. */
@@ -188,14 +241,18 @@ public final class Datasets {
     }
 
     /**
-     * Snapshots a random sample of a task's dataset if that is large. {@link #opened} then reuses that snapshot, and
-     * otherwise reads all rows.
+     * Snapshots a random sample of a task's dataset if that is large, and else all rows. {@link #opened} then reuses
+     * that snapshot.
      *
      * @param folder a new folder
      * @throws RunException if the data is unusable
      */
     public static RowSample sampled(Snapshot whole, Path folder, Log log) {
-        return preparing(whole, log, () -> new SampleSnapshot(whole).write(folder, log));
+        return amongSiblings(
+                whole,
+                log,
+                (other, scratch) -> sampled(other, scratch, log.progressOnly()),
+                own -> new SampleSnapshot(own).write(folder, log));
     }
 
     /**
@@ -214,7 +271,7 @@ public final class Datasets {
             throw new IllegalArgumentException("Invalid task: %s (must have rows)".formatted(recipe.task()));
         }
         Snapshot snapshot = new Snapshot(spark, dataset, model, RequiredColumns.of(recipe));
-        return preparing(snapshot, log, () -> snapshot.write(folder, increment))
+        return amongSiblings(snapshot, log, (other, scratch) -> {}, own -> own.write(folder, increment))
                 .counts()
                 .getOrDefault(RowStatus.TRAIN, 0L);
     }

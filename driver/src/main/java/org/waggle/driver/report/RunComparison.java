@@ -18,7 +18,7 @@ public record RunComparison(List<Run> runs) {
 
     /** The random names of views and uploads, which differ between runs of the same script. */
     private static final Pattern RANDOM =
-            Pattern.compile("(?<=waggle_table|waggle_eval)_[0-9a-f]{32}|^.*/\\.waggle-uploads/[^/]+");
+            Pattern.compile("(?<=waggle_table|waggle_eval|waggle_split)_[0-9a-f]{32}|^.*/\\.waggle-uploads/[^/]+");
 
     /**
      * One of the runs.

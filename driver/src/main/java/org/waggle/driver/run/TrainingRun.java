@@ -351,7 +351,7 @@ public final class TrainingRun {
             try (Exchange exchange = Exchange.of(
                     session.context(), new Exchange.Run(folder, finished, journal::lines, display::printLine))) {
                 PhaseTasks tasks = new PhaseTasks(
-                        session.context(), folder, storage, start.part()::withRewardModels, console.on(display));
+                        session.context(), recipe, folder, start.part()::withRewardModels, console.on(display));
                 tasks.deleteStaleSnapshots(schedule.phasesAfter(finished), lengths);
                 Phases phases = session.phases(tasks, store, exchange, start.states());
                 TrainingLoop loop = new TrainingLoop(phases, new Learner(session.context(), session.update()), journal);

@@ -94,7 +94,7 @@ public record DataCheck(LazySpark spark, Storage storage, Log log, Extent extent
                         .beforeNewRun()
                         .forEach(log::warn);
             }
-            all.addAll(readPhases(part, model, environment, sample));
+            all.addAll(readPhases(opened, part, model, environment, sample));
         }
         RecipeWarnings.report(opened, models, log);
         new ScoringContexts(recipe, storage, this::folder).warnings().forEach(log::warn);
@@ -120,12 +120,12 @@ public record DataCheck(LazySpark spark, Storage storage, Log log, Extent extent
     }
 
     private List<PhaseExamples> readPhases(
-            Recipe part, ModelSpec model, Optional<Guarded<Environment>> environment, RowSample sample) {
+            Recipe whole, Recipe part, ModelSpec model, Optional<Guarded<Environment>> environment, RowSample sample) {
         List<PhaseExamples> all = new ArrayList<>();
         Map<String, Task> ownTasks = new HashMap<>();
         for (PhaseRecipe phase : part.phases()) {
             Opened opened = phase.hasOwnTask()
-                    ? ownTask(part, phase, model)
+                    ? ownTask(whole, part, phase, model)
                     : new Opened(part.node(model.name()).task(), sample);
             Task task = opened.task();
             if (phase.hasOwnTask()) {
@@ -157,13 +157,13 @@ public record DataCheck(LazySpark spark, Storage storage, Log log, Extent extent
         return bound;
     }
 
-    private Opened ownTask(Recipe recipe, PhaseRecipe phase, ModelSpec model) {
+    private Opened ownTask(Recipe whole, Recipe recipe, PhaseRecipe phase, ModelSpec model) {
         Task source = DerivedTask.source(phase.task());
         if (!(source instanceof RowTask) || source instanceof Query) {
             return new Opened(phase.task(), RowSample.ALL);
         }
         Path folder = folder(phase.name());
-        RequiredColumns required = RequiredColumns.of(recipe, phase);
+        RequiredColumns required = RequiredColumns.of(whole, recipe, phase);
         RowSample sample = sampled(phase.task(), model, required, folder, log);
         Task task = Datasets.opened(spark.context(), phase.task(), model, required, folder, log);
         return new Opened(PhaseTasks.validated(recipe, phase, task), sample);

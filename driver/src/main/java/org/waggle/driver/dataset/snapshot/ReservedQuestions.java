@@ -22,6 +22,7 @@ import org.waggle.driver.dataset.source.Source;
 import org.waggle.driver.dataset.validation.QuestionSet;
 import org.waggle.driver.dataset.validation.Questions;
 import org.waggle.driver.dataset.validation.RequiredColumns;
+import org.waggle.driver.dataset.validation.RequiredColumns.Sibling;
 import org.waggle.driver.dataset.validation.RowSplit;
 import org.waggle.driver.dataset.validation.RowStatus;
 import org.waggle.driver.dataset.validation.RowValidator;
@@ -30,8 +31,9 @@ import org.waggle.executor.prompt.task.Preprocessing;
 import org.waggle.executor.prompt.task.RowTask;
 
 /**
- * Keeps out of training what a dataset's held-out and test rows ask and, if it is a phase's own, what those of the run
- * ask. {@link HeldOutOverlap} saves this pass over the data where only equal prompts can match.
+ * Keeps out of training what a dataset's held-out and test rows ask, what those of its opened siblings ask and, if it
+ * is a phase's own, what those of the run ask. {@link HeldOutOverlap} saves this pass over the data where only equal
+ * prompts can match.
  *
  * @param trained the snapshot's training data
  */
@@ -62,11 +64,13 @@ public record ReservedQuestions(Snapshot snapshot, DataOrigin trained) {
             return rows;
         }
         List<Dataset<Row>> reserved = ofDataset();
-        if (snapshot.required().measured() instanceof SnapshotTask run
-                && !snapshot.required().consumers().onlyMeasure()
-                && run.size(Split.HELD_OUT) > 0) {
-            reserved.addAll(ofRun(run));
-        }
+        RequiredColumns required = snapshot.required();
+        Stream.concat(
+                        Stream.ofNullable(required.measured()),
+                        required.siblings().stream().map(Sibling::task))
+                .flatMap(task -> task instanceof SnapshotTask opened ? Stream.of(opened) : Stream.empty())
+                .filter(other -> !required.consumers().onlyMeasure() && other.size(Split.HELD_OUT) > 0)
+                .forEach(other -> reserved.addAll(ofOther(other)));
         if (reserved.isEmpty()) {
             return rows;
         }
@@ -110,13 +114,13 @@ public record ReservedQuestions(Snapshot snapshot, DataOrigin trained) {
         return reserved;
     }
 
-    /** A snapshot does not store test rows, so they are read from the run's data. */
-    private List<Dataset<Row>> ofRun(SnapshotTask run) {
+    /** A snapshot does not store test rows, so they are read from the task's data. */
+    private List<Dataset<Row>> ofOther(SnapshotTask other) {
         FlatMapFunction<Long, Problem> heldOut =
-                file -> run.problems(Split.HELD_OUT, file.intValue()).iterator();
+                file -> other.problems(Split.HELD_OUT, file.intValue()).iterator();
         List<Dataset<Row>> reserved = new ArrayList<>();
-        reserved.add(Questions.askedBy(snapshot.session().range(run.files(Split.HELD_OUT)), heldOut));
-        RowTask settings = run.settings();
+        reserved.add(Questions.askedBy(snapshot.session().range(other.files(Split.HELD_OUT)), heldOut));
+        RowTask settings = other.settings();
         Snapshot reader = new Snapshot(snapshot.spark(), settings, snapshot.model(), RequiredColumns.NONE)
                 .of(snapshot.sample())
                 .splitBy(new RowSplit(0, RowSplit.Marks.VALIDATION));
@@ -124,7 +128,7 @@ public record ReservedQuestions(Snapshot snapshot, DataOrigin trained) {
             reader.origins()
                     .otherTests(settings)
                     .forEach(test -> reserved.add(read(reader, test, RowValidator::asked)));
-            if (SnapshotManifest.read(reader.storage(), new Path(run.folder()))
+            if (SnapshotManifest.read(reader.storage(), new Path(other.folder()))
                     .filter(manifest -> manifest.counts().containsKey(RowStatus.TEST))
                     .isPresent()) {
                 reserved.add(marked(reader));

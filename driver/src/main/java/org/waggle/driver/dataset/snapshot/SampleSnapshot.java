@@ -14,11 +14,11 @@ import org.waggle.driver.dataset.validation.RowStatus;
  */
 public record SampleSnapshot(Snapshot whole) {
     /**
-     * Writes a sample into a new folder. Leaves no snapshot there if the dataset is small, or if the sample lacks
+     * Writes a sample into a new folder. Writes all rows instead if the dataset is small, or if the sample lacks
      * something that a run may need and that other rows may have.
      *
      * @param log is told that only a sample is read, before an error about one of its rows
-     * @return {@link RowSample#ALL} if the folder has no snapshot
+     * @return {@link RowSample#ALL} if the folder has all rows
      */
     public RowSample write(Path folder, Log log) {
         DataOrigin origin = whole.origins().all(whole.settings());
@@ -26,7 +26,7 @@ public record SampleSnapshot(Snapshot whole) {
         RowSample sample = ReadFailure.translating(
                 whole.settings().path(), () -> RowSample.of(origin, () -> whole.source(origin, false)));
         if (sample.isAll()) {
-            return sample;
+            return allRows(folder);
         }
         log.note(("data %s has %,d rows, so check reads a random sample of about %,d. Its counts and warnings describe"
                         + " that sample; train validates every row, and so does check --all-rows")
@@ -39,8 +39,17 @@ public record SampleSnapshot(Snapshot whole) {
             return sample;
         }
         log.note("the sample has no %s, so check reads every row after all".formatted(lacking));
+        return allRows(folder);
+    }
+
+    private RowSample allRows(Path folder) {
         whole.storage().delete(folder);
+        unseen().writeToTrain(whole, folder);
         return RowSample.ALL;
+    }
+
+    private UnseenRows unseen() {
+        return new UnseenRows(whole.required().consumers().starts());
     }
 
     private String lacking(Snapshot sampled, SnapshotManifest manifest, Path folder) {
@@ -50,7 +59,7 @@ public record SampleSnapshot(Snapshot whole) {
         if (sampled.split().cutoff() > 0 && !manifest.counts().containsKey(RowStatus.HELD_OUT)) {
             return "held-out row";
         }
-        if (new UnseenRows(whole.required().consumers().starts()).rejectsHeldOut(sampled, folder)) {
+        if (unseen().rejectsHeldOut(sampled, folder)) {
             return "held-out row that is new to the initial model";
         }
         return sampled.unseenColumns(manifest).stream()

@@ -3,6 +3,11 @@ package org.waggle.driver.dataset.snapshot;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.RowFactory;
@@ -10,7 +15,9 @@ import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Problem;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.validation.RowStatus;
+import org.waggle.executor.prompt.task.RowTask;
 import org.waggle.executor.text.tokenizer.LengthLimit;
+import org.waggle.executor.text.tokenizer.ReservedExtra;
 
 /** Writes one split's rows of one snapshot partition to files whose names sort in order, with optional packing. */
 final class SplitFiles implements AutoCloseable {
@@ -20,10 +27,14 @@ final class SplitFiles implements AutoCloseable {
      */
     static final long FILE_BYTES = 128L << 20;
 
+    /** The subfolder with the prompts of packed training rows, which only {@link UnseenRows} reads. */
+    private static final String UNPACKED = "unpacked";
+
     private final Storage storage;
     private final Path stem;
     private final RowStatus status;
     private final @Nullable Packer packer;
+    private final @Nullable SplitFiles prompts;
     private final long fileBytes;
     private final List<Problem> window = new ArrayList<>();
     private final List<Row> summaries = new ArrayList<>();
@@ -41,6 +52,22 @@ final class SplitFiles implements AutoCloseable {
         this.packer = packer;
         this.fileBytes = fileBytes;
         this.file = create("");
+        this.prompts = packer == null || status != RowStatus.TRAIN
+                ? null
+                : new SplitFiles(
+                        storage,
+                        new Path(new Path(stem.getParent(), UNPACKED), stem.getName()),
+                        status,
+                        null,
+                        fileBytes);
+    }
+
+    /** Returns the files with the prompts of a snapshot's packed training rows. */
+    static Stream<String> unpacked(Storage storage, Path snapshot) {
+        return storage.list(new Path(snapshot, UNPACKED)).stream()
+                .map(FileStatus::getPath)
+                .filter(file -> file.getName().matches("train-.*\\.parquet"))
+                .map(Path::toString);
     }
 
     private RowGroupWriter create(String suffix) throws IOException {
@@ -48,6 +75,11 @@ final class SplitFiles implements AutoCloseable {
     }
 
     void add(Problem row) throws IOException {
+        if (prompts != null) {
+            Map<String, String> extra = new TreeMap<>(row.extra());
+            extra.keySet().removeAll(Set.of(ReservedExtra.TOKENS, RowTask.COMPLETION));
+            prompts.add(new Problem(row.id(), row.prompt(), row.chat(), "", extra));
+        }
         rows++;
         truncated += LengthLimit.of(row).isPresent() ? 1 : 0;
         window.add(row);
@@ -82,6 +114,9 @@ final class SplitFiles implements AutoCloseable {
      * their rows and truncated rows are exact.
      */
     List<Row> finish() throws IOException {
+        if (prompts != null) {
+            prompts.finish();
+        }
         flush();
         finishFile();
         return summaries;
@@ -90,5 +125,8 @@ final class SplitFiles implements AutoCloseable {
     @Override
     public void close() {
         file.close();
+        if (prompts != null) {
+            prompts.close();
+        }
     }
 }

@@ -39,15 +39,22 @@ public record UnseenRows(List<String> models) {
 
     /** Returns what the models' runs have trained on, for {@link Questions#shared}; empty if they have no runs. */
     public Optional<Dataset<Row>> trained(SparkSession spark) {
-        return stored(spark, Split.TRAIN);
+        return stored(spark, lineage(spark), Split.TRAIN);
     }
 
-    private Optional<Dataset<Row>> stored(SparkSession spark, Split split) {
-        List<String> files = new RunLineage(HadoopSettings.storage(spark))
-                .snapshots(models).stream()
-                        .map(DriverFiles.of(spark)::readable)
-                        .flatMap(data -> files(spark, data, split).stream())
-                        .toList();
+    private List<Path> lineage(SparkSession spark) {
+        return new RunLineage(HadoopSettings.storage(spark))
+                .snapshots(models).stream().map(DriverFiles.of(spark)::readable).toList();
+    }
+
+    private static Optional<Dataset<Row>> stored(SparkSession spark, List<Path> lineage, Split split) {
+        List<String> files = lineage.stream()
+                .flatMap(data -> Stream.concat(
+                        files(spark, data, split).stream(),
+                        split == Split.TRAIN
+                                ? SplitFiles.unpacked(HadoopSettings.storage(spark), data)
+                                : Stream.empty()))
+                .toList();
         return files.isEmpty() ? Optional.empty() : Optional.of(asked(spark, files));
     }
 
@@ -68,15 +75,13 @@ public record UnseenRows(List<String> models) {
      */
     public SnapshotManifest writeToTrain(Snapshot snapshot, Path folder) {
         SnapshotManifest usual = snapshot.write(folder);
-        if (!hasDefaultSplit(snapshot)) {
-            return usual;
-        }
-        SnapshotManifest written = seen(snapshot, folder, Split.HELD_OUT)
+        List<Path> lineage = hasDefaultSplit(snapshot) ? lineage(snapshot.session()) : List.of();
+        Optional<Dataset<Row>> trained = stored(snapshot.session(), lineage, Split.TRAIN);
+        SnapshotManifest written = trained.flatMap(learned -> seen(snapshot, folder, Split.HELD_OUT, learned))
                 .map(seen -> withoutLearned(snapshot, folder, seen))
                 .orElse(usual);
-        return trained(snapshot.session())
-                .filter(any -> snapshot.split().cutoff() > 0 && holdsOutRows(written))
-                .flatMap(trained -> withNewQuestions(snapshot, folder, trained))
+        return trained.filter(any -> snapshot.split().cutoff() > 0 && holdsOutRows(written))
+                .flatMap(learned -> withNewQuestions(snapshot, folder, lineage, learned))
                 .orElse(written);
     }
 
@@ -97,14 +102,15 @@ public record UnseenRows(List<String> models) {
      * Writes the rows again, to train on the new questions, if hashes have held out all of them. A question that the
      * models' runs have held out is not new, so a run that continues on the same table keeps their split.
      */
-    private Optional<SnapshotManifest> withNewQuestions(Snapshot snapshot, Path folder, Dataset<Row> trained) {
+    private static Optional<SnapshotManifest> withNewQuestions(
+            Snapshot snapshot, Path folder, List<Path> lineage, Dataset<Row> trained) {
         SparkSession spark = snapshot.session();
         Dataset<Row> heldOut = PreviousHeldOut.rows(spark, files(spark, folder, Split.HELD_OUT), 1);
-        Dataset<Row> added = stored(spark, Split.HELD_OUT)
+        Dataset<Row> added = stored(spark, lineage, Split.HELD_OUT)
                 .map(before -> without(heldOut, Questions.shared(asked(heldOut), before)))
                 .orElse(heldOut);
         if (added.isEmpty()
-                || !hasLearnedAll(spark, folder, Split.TRAIN)
+                || !hasLearnedAll(spark, folder, Split.TRAIN, trained)
                 || !ReservedQuestions.marked(snapshot).isEmpty()) {
             return Optional.empty();
         }
@@ -114,15 +120,15 @@ public record UnseenRows(List<String> models) {
 
     /** Returns whether {@link #writeToTrain} would keep none of the rows that a folder's snapshot holds out. */
     boolean rejectsHeldOut(Snapshot snapshot, Path folder) {
-        return hasDefaultSplit(snapshot) && hasLearnedAll(snapshot.session(), folder, Split.HELD_OUT);
+        return hasDefaultSplit(snapshot)
+                && trained(snapshot.session())
+                        .filter(trained -> hasLearnedAll(snapshot.session(), folder, Split.HELD_OUT, trained))
+                        .isPresent();
     }
 
-    private boolean hasLearnedAll(SparkSession spark, Path folder, Split split) {
+    private static boolean hasLearnedAll(SparkSession spark, Path folder, Split split, Dataset<Row> trained) {
         List<String> files = files(spark, folder, split);
-        return !files.isEmpty()
-                && trained(spark)
-                        .filter(trained -> Questions.areAllShared(asked(spark, files), trained))
-                        .isPresent();
+        return !files.isEmpty() && Questions.areAllShared(asked(spark, files), trained);
     }
 
     /**
@@ -167,12 +173,13 @@ public record UnseenRows(List<String> models) {
         return written;
     }
 
-    /** By default, a folder with a held-out split is named as its own held-out data. */
+    /** By default, a folder with a held-out split is named as its own held-out data, and so is a DatasetDict. */
     private static boolean hasDefaultSplit(Snapshot snapshot) {
         RowTask task = snapshot.settings();
         boolean isOfFolder =
                 task.heldOut() instanceof HeldOut.Files files && files.path().equals(task.path());
-        return (isOfFolder || task.heldOut() instanceof HeldOut.Marked) && storesQuestions(snapshot);
+        boolean isOfDict = task.heldOut() instanceof HeldOut.Rows rows && Table.isSplitOfDict(rows.name());
+        return (isOfFolder || isOfDict || task.heldOut() instanceof HeldOut.Marked) && storesQuestions(snapshot);
     }
 
     private static boolean storesQuestions(Snapshot snapshot) {
@@ -185,13 +192,15 @@ public record UnseenRows(List<String> models) {
 
     /** Returns the rows of a folder's snapshot that the models have learned, if one is in its {@code tested} split. */
     private Optional<QuestionSet> seen(Snapshot snapshot, Path folder, Split tested) {
+        return trained(snapshot.session()).flatMap(trained -> seen(snapshot, folder, tested, trained));
+    }
+
+    private static Optional<QuestionSet> seen(Snapshot snapshot, Path folder, Split tested, Dataset<Row> trained) {
         SparkSession spark = snapshot.session();
         List<String> files = files(spark, folder, tested);
         return files.isEmpty()
                 ? Optional.empty()
-                : trained(spark)
-                        .flatMap(trained -> Questions.sharedIfAny(
-                                asked(spark, files), asked(spark, files(spark, folder)), trained));
+                : Questions.sharedIfAny(asked(spark, files), asked(spark, files(spark, folder)), trained);
     }
 
     /** Counts the other rows of a folder's snapshot. */

@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -50,10 +51,13 @@ public record UnreadFiles(Storage storage, Dataset settings) {
         List<DataFile> trained =
                 rest.stream().filter(file -> file.use() == Use.TRAIN).toList();
         refuseTopics(files, trained);
-        // Like a test split beside a validation split, one in another format is not needed.
+        // A further held-out split is not needed, except a sole test split, whose questions must stay out of training.
         boolean isSplit = rest.size() < files.size() || files.stream().anyMatch(file -> file.use() == Use.HELD_OUT);
+        boolean lacksTests = !settings.heldOut().splitsTrainingData()
+                && files.stream().noneMatch(file -> file.use() != Use.NO_DATA && new SplitName(file.group()).isTest());
+        Predicate<SplitName> isSpare = split -> isSplit && split.isHeldOut() && !(lacksTests && split.isTest());
         List<DataFile> unread = rest.stream()
-                .filter(file -> !isSplit || !SplitName.of(file.name()).isHeldOut())
+                .filter(file -> !isSpare.test(SplitName.of(file.name())))
                 .filter(new RowFiles(storage, settings.format(), settings.columns()::values).among(files))
                 .toList();
         return trained.isEmpty()

@@ -10,6 +10,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.waggle.common.data.Records;
 import org.waggle.common.recipe.NodeRecipe;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
@@ -32,6 +33,8 @@ import org.waggle.executor.score.OwnRowsOnly;
  * @param heldOut the same mapping for evaluation
  * @param measured another task whose held-out questions the rows must not leak; null for none
  * @param consumers the phases and rewards that validate each row
+ * @param siblings the tasks that other phases of the same model have of their own, and whose held-out questions the
+ *     rows must not ask either
  */
 public record RequiredColumns(
         boolean reply,
@@ -40,8 +43,12 @@ public record RequiredColumns(
         SortedMap<String, String> training,
         SortedMap<String, String> heldOut,
         @Nullable Task measured,
-        Consumers consumers)
+        Consumers consumers,
+        List<Sibling> siblings)
         implements Serializable {
+    /** Another phase's task, with that phase's requirements, on which its split depends. */
+    public record Sibling(Task task, RequiredColumns required) implements Serializable {}
+
     private static final Set<String> READ_HERE = Set.of(
             RowTask.PROMPT, RowTask.MESSAGES, RowTask.TOOLS, RowTask.COMPLETION, RowTask.CHOSEN, RowTask.REJECTED);
 
@@ -56,19 +63,30 @@ public record RequiredColumns(
             boolean label,
             SortedMap<String, String> training,
             SortedMap<String, String> heldOut) {
-        this(reply, pair, label, training, heldOut, null, Consumers.NONE);
+        this(reply, pair, label, training, heldOut, null, Consumers.NONE, List.of());
     }
 
     /** Returns the requirements of the phases, rewards and evaluators of a recipe and its nodes. */
     public static RequiredColumns of(Recipe recipe) {
         return of(
-                recipe,
-                recipe.phases().stream().filter(phase -> !phase.hasOwnTask()).toList());
+                        recipe,
+                        recipe.phases().stream()
+                                .filter(phase -> !phase.hasOwnTask())
+                                .toList())
+                .within(recipe);
     }
 
-    /** Returns the requirements of a phase that has its own task. */
+    /** Returns the requirements of a phase that has its own task, without siblings. */
     public static RequiredColumns of(Recipe recipe, PhaseRecipe phase) {
         return of(recipe.of(phase), List.of(phase)).beside(recipe.task());
+    }
+
+    /**
+     * Returns them for a phase in a part of a run. A later part starts from the run's own checkpoint, whose lineage has
+     * the rows of all phases, so the split goes by the run's initial models.
+     */
+    public static RequiredColumns of(Recipe whole, Recipe part, PhaseRecipe phase) {
+        return of(Records.with(part, "models", whole.models()), phase).within(whole);
     }
 
     /** Returns a copy of these requirements for a dataset whose rows each start an episode in the given environment. */
@@ -83,11 +101,33 @@ public record RequiredColumns(
 
     /** Returns these requirements for rows that must not ask what another task holds out. */
     public RequiredColumns beside(@Nullable Task other) {
-        return new RequiredColumns(reply, pair, label, training, heldOut, other, consumers);
+        return new RequiredColumns(reply, pair, label, training, heldOut, other, consumers, siblings);
+    }
+
+    private RequiredColumns within(Recipe whole) {
+        return among(whole.parts().stream()
+                .flatMap(part -> part.phases().stream()
+                        .filter(this::hasSibling)
+                        .map(phase -> new Sibling(phase.task(), of(part, phase))))
+                .toList());
+    }
+
+    private boolean hasSibling(PhaseRecipe other) {
+        return other.hasOwnTask()
+                && other.trains()
+                && consumers.phases().stream()
+                        .anyMatch(phase -> phase.trains()
+                                && phase.model().equals(other.model())
+                                && !phase.name().equals(other.name()));
+    }
+
+    /** Returns these requirements with other siblings. */
+    public RequiredColumns among(List<Sibling> others) {
+        return new RequiredColumns(reply, pair, label, training, heldOut, measured, consumers, others);
     }
 
     private RequiredColumns readBy(Consumers others) {
-        return new RequiredColumns(reply, pair, label, training, heldOut, measured, others);
+        return new RequiredColumns(reply, pair, label, training, heldOut, measured, others, siblings);
     }
 
     private static RequiredColumns of(Recipe recipe, List<PhaseRecipe> phases) {
@@ -125,7 +165,9 @@ public record RequiredColumns(
         }
         SortedMap<String, String> columns = new TreeMap<>();
         task.columns().forEach(column -> columns.put(column, "judge"));
-        return of(Set.of(task.signal()), columns, new TreeMap<>()).beside(measured);
+        return of(Set.of(task.signal()), columns, new TreeMap<>())
+                .beside(measured)
+                .among(siblings);
     }
 
     /** Returns the requirements of rewards that score both training and held-out problems. */

@@ -99,8 +99,12 @@ public record ModelLoss(String phase, Optional<Path> reference, Optional<Path> d
         return context.recipe().phases().stream()
                 .filter(each -> each.name().equals(phase))
                 .findFirst()
-                .flatMap(own ->
-                        Validation.of(context, own, () -> ownData(context, own, rows, scratch), Evaluation.progress()))
+                .flatMap(own -> Validation.of(
+                        context,
+                        context.recipe(),
+                        own,
+                        () -> ownData(context, own, rows, scratch),
+                        Evaluation.progress()))
                 .map(validation -> validation
                         .atEnd(stage(session, validation.phase(), policies, initial))
                         .get(0))

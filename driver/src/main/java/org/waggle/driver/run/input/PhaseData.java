@@ -30,7 +30,7 @@ public record PhaseData(JavaSparkContext spark, RunFolder folder, Log log) {
         for (Recipe part : recipe.parts()) {
             for (PhaseRecipe phase : part.phases()) {
                 if (phase.hasOwnTask() && !isQuery(phase)) {
-                    opened(part, phase);
+                    opened(recipe, part, phase);
                     SnapshotManifest.read(HadoopSettings.storage(spark), folder.dataOfPhase(phase.name()))
                             .ifPresent(manifest -> warnings.addAll(manifest.warnings()));
                 }
@@ -45,7 +45,7 @@ public record PhaseData(JavaSparkContext spark, RunFolder folder, Log log) {
     }
 
     /** Returns a phase's own task, which must be no query, with its rows. */
-    Task opened(Recipe part, PhaseRecipe phase) {
+    Task opened(Recipe whole, Recipe part, PhaseRecipe phase) {
         Log progress = log.progressOnly();
         ModelSpec model =
                 Models.ofRun(part, HadoopSettings.storage(spark), folder).get(0).spec();
@@ -55,7 +55,7 @@ public record PhaseData(JavaSparkContext spark, RunFolder folder, Log log) {
                 spark,
                 phase.task(),
                 model,
-                RequiredColumns.of(bound, phase),
+                RequiredColumns.of(whole, bound, phase),
                 folder.dataOfPhase(phase.name()),
                 progress);
     }

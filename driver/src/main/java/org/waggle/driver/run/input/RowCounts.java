@@ -91,7 +91,10 @@ public final class RowCounts {
                     .map(NodeRecipe::task)
                     .toList();
         }
-        return List.of(PhaseData.isQuery(phase) ? phase.task() : new PhaseData(spark, folder, log).opened(part, phase));
+        return List.of(
+                PhaseData.isQuery(phase)
+                        ? phase.task()
+                        : new PhaseData(spark, folder, log).opened(recipe, part, phase));
     }
 
     private static long count(PhaseRecipe phase, List<Task> tasks) {

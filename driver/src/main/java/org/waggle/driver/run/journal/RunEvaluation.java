@@ -117,7 +117,11 @@ public record RunEvaluation(
 
     private Optional<Validation> validation(Step step) {
         return Validation.of(
-                context, step.phase(), () -> folder.dataOfPhase(step.phase().name()), log);
+                context,
+                previews.recipe(),
+                step.phase(),
+                () -> folder.dataOfPhase(step.phase().name()),
+                log);
     }
 
     /** Returns the evaluation metrics of the policies that a step produced. */

@@ -21,6 +21,7 @@ import org.waggle.common.warning.Log;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.source.TableSchemaInference;
 import org.waggle.driver.dataset.validation.RequiredColumns;
+import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.train.context.RunContext;
 import org.waggle.driver.train.plan.Lengths;
 import org.waggle.driver.train.replay.RecordedSamples;
@@ -36,11 +37,12 @@ import org.waggle.executor.prompt.task.Table;
  * Opens phase-specific tasks. Their rows are snapshotted into the run folder by the time the phase starts, so that a
  * resumed phase sees the same data.
  *
+ * @param whole the run's recipe, of which the context may have only a part
  * @param bindRewards binds a recipe's rewards to the reward models and judges that this run has trained
  * @param log receives a summary of the kept and dropped rows
  */
 public record PhaseTasks(
-        RunContext context, RunFolder folder, Storage storage, UnaryOperator<Recipe> bindRewards, Log log) {
+        RunContext context, Recipe whole, RunFolder folder, UnaryOperator<Recipe> bindRewards, Log log) {
     /**
      * Deletes the snapshots of phases that will start from scratch, unless their row counts were used to plan the
      * steps.
@@ -48,7 +50,7 @@ public record PhaseTasks(
     public void deleteStaleSnapshots(List<PhaseRecipe> notBegun, Lengths lengths) {
         notBegun.stream()
                 .filter(phase -> phase.hasOwnTask() && !lengths.rows().containsKey(phase.name()))
-                .forEach(phase -> storage.delete(folder.dataOfPhase(phase.name())));
+                .forEach(phase -> storage().delete(folder.dataOfPhase(phase.name())));
     }
 
     /** Returns a phase's context, in which its own task and rewards, if any, replace the recipe's. */
@@ -82,7 +84,7 @@ public record PhaseTasks(
         if (!(DerivedTask.source(phase.task()) instanceof Query query)) {
             return opened(phase, phase.task(), ofRows);
         }
-        String rollouts = new RolloutTable(storage, folder.rollouts()).queryAsStored();
+        String rollouts = new RolloutTable(storage(), folder.rollouts()).queryAsStored();
         try {
             return phase.replays()
                     ? recorded(phase, Query.over(rollouts, query.sql()))
@@ -107,7 +109,7 @@ public record PhaseTasks(
     private Query withChat(PhaseRecipe phase, Query query, String rollouts) {
         if (!query.columns().containsKey(RowTask.PROMPT)
                 || query.columns().containsKey(RowTask.CHAT)
-                || Datasets.areAt(storage, folder.dataOfPhase(phase.name()))) {
+                || Datasets.areAt(storage(), folder.dataOfPhase(phase.name()))) {
             return query;
         }
         return List.of(rows(Query.over(rollouts, query.sql())).columns()).contains(RowTask.CHAT)
@@ -117,11 +119,15 @@ public record PhaseTasks(
 
     /** Only the result names the run's folder, because a query may draw rows by a hash of their conversations. */
     private Table withImages(Table table) {
-        RunImages images = new RunImages(storage, folder.root());
+        RunImages images = new RunImages(storage(), folder.root());
         return Records.with(
                 table,
                 "sql",
                 images.locatedIn(table.sql(), () -> rows(table.sql()).schema()));
+    }
+
+    private Storage storage() {
+        return HadoopSettings.storage(context.spark());
     }
 
     private static Dataset<Row> rows(String sql) {
@@ -143,7 +149,7 @@ public record PhaseTasks(
                         context.spark(),
                         task,
                         context.specs().get(0),
-                        RequiredColumns.of(context.recipe(), phase),
+                        RequiredColumns.of(whole, context.recipe(), phase),
                         folder.dataOfPhase(phase.name()),
                         ofRows));
     }

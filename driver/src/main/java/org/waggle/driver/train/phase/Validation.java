@@ -46,9 +46,11 @@ public record Validation(RunContext context, PhaseRecipe phase, Task task) {
     /**
      * Returns a phase's validation; empty if it has none.
      *
+     * @param whole the run's recipe, of which the context may have only a part
      * @param ownData the folder with the snapshot of the phase's own task, if it has one; written if it is missing
      */
-    public static Optional<Validation> of(RunContext context, PhaseRecipe phase, Supplier<Path> ownData, Log log) {
+    public static Optional<Validation> of(
+            RunContext context, Recipe whole, PhaseRecipe phase, Supplier<Path> ownData, Log log) {
         Recipe recipe = context.recipe();
         if (!applies(recipe, phase)) {
             return Optional.empty();
@@ -58,7 +60,7 @@ public record Validation(RunContext context, PhaseRecipe phase, Task task) {
                         context.spark(),
                         phase.task(),
                         context.specs().get(0),
-                        RequiredColumns.of(recipe, phase),
+                        RequiredColumns.of(whole, recipe, phase),
                         ownData.get(),
                         log.progressOnly())
                 : recipe.task();

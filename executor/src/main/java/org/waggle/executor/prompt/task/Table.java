@@ -99,7 +99,12 @@ public record Table(
 
     /** Returns whether a name is that of the temporary view of a DataFrame. */
     public static boolean isDataFrame(String name) {
-        return name.matches("waggle_(table|eval)_[0-9a-f]{32}") || StoredRun.wasDataFrame(name);
+        return name.matches("waggle_(table|eval|split)_[0-9a-f]{32}") || StoredRun.wasDataFrame(name);
+    }
+
+    /** Returns whether a name is that of the temporary view of a DatasetDict's held-out split. */
+    public static boolean isSplitOfDict(String name) {
+        return isDataFrame(name) && name.startsWith("waggle_split_");
     }
 
     /** Returns what messages call the data at a {@link #path}. A DataFrame's view has a name that no user has seen. */
@@ -107,7 +112,7 @@ public record Table(
         if (!isDataFrame(path)) {
             return "data " + path;
         }
-        return path.contains("waggle_eval_") ? "eval_dataset" : "the DataFrame";
+        return path.contains("waggle_eval_") || isSplitOfDict(path) ? "eval_dataset" : "the DataFrame";
     }
 
     @Override
