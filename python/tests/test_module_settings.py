@@ -83,6 +83,14 @@ def test_a_module_that_only_the_function_imports_has_the_settings_of_the_script(
     assert pickle.loads(result.content)() == UNCHANGED | {"threshold": 0.9, "weight": 8}
 
 
+def test_a_module_that_both_the_script_and_the_function_import_has_all_settings(pickled, tmp_path):
+    (tmp_path / "grading.py").write_text("BEST = 1\nLANG = 'en'\ndef best(): return BEST\ndef lang(): return LANG\n")
+    script = "from grading import best\ngrading.BEST = 6\ngrading.LANG = 'de'\n"
+    result = pickled(script + "def scored(): from grading import lang; return best(), lang()", "scored")
+
+    assert pickle.loads(result.content)() == (6, "de")
+
+
 def test_settings_reach_a_package_through_the_imports_of_its_functions(pickled, tmp_path):
     (tmp_path / "marks").mkdir()
     (tmp_path / "marks/__init__.py").write_text("def best():\n    from . import scale\n    return scale.BEST\n")
