@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.waggle.common.recipe.resolve.StoredPrompts;
+import org.waggle.driver.table.FileRows;
 import org.waggle.executor.model.SavedSettings;
 import org.waggle.ml.PolicyModel;
 
@@ -284,6 +285,17 @@ class AmbiguousDataIT {
         assertThatThrownBy(() ->
                         trainedOn(Map.of("prompt", "{body} {instruction}")).transform(table))
                 .hasMessageContaining("Missing value: the column body");
+    }
+
+    @Test
+    void aFilesNumbersAreNotTakenForPartsOfThePrompt() throws IOException {
+        data.file("a.jsonl", "{'instruction':'Translate.','difficulty':4.0,'chat_history':0.5}");
+        Dataset<Row> table =
+                new FileRows(SharedSpark.session(), folder.resolve("a.jsonl").toString()).all();
+        PolicyModel model = trainedOn(Map.of("prompt", "instruction", "prompt_input", "input"));
+
+        assertThat(model.transform(table).columns()).contains("difficulty");
+        assertThat(trainedOn(Map.of()).transform(table).columns()).contains("difficulty");
     }
 
     @Test

@@ -15,10 +15,12 @@ import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
+import org.apache.spark.sql.types.DoubleType;
 import org.apache.spark.sql.types.StringType;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.driver.dataset.reader.JsonColumns;
 import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.table.TableColumns.Resolved;
 import org.waggle.driver.table.scorecard.Layout;
@@ -54,6 +56,9 @@ record TableScorecard(Dataset<Row> table, Column result) {
                 for (String field : Splitter.on('.').split(found.below().substring(1))) {
                     values = values.getField(field);
                 }
+            } else if (JsonColumns.ownType(found.field()) instanceof DoubleType) {
+                // A file may write one number as 4.5 and as 4.50.
+                values = values.cast("double");
             }
             return new Slicing(found.path(), values.cast("string"));
         }

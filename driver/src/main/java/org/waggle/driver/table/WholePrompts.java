@@ -22,6 +22,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.CellJson;
 import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.dataset.format.DatasetFormats;
+import org.waggle.driver.dataset.reader.JsonColumns;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.ColumnPath;
 import org.waggle.driver.dataset.schema.ColumnTemplate;
@@ -118,7 +119,7 @@ record WholePrompts(TableInputs inputs, TableColumns table, InferenceModel model
     private boolean isBareInstruction() {
         return inputs.prompt().equalsIgnoreCase("instruction")
                 && Stream.of(table.schema().fields())
-                        .filter(field -> field.dataType() instanceof StringType)
+                        .filter(field -> JsonColumns.ownType(field) instanceof StringType)
                         .allMatch(field -> Stream.of(model.columns().values(), roles.values(), inputs.others())
                                 .flatMap(Collection::stream)
                                 .anyMatch(known -> table.areSame(known, field.name())));
@@ -203,8 +204,8 @@ record WholePrompts(TableInputs inputs, TableColumns table, InferenceModel model
                 .distinct()
                 .toList();
         List<String> texts = Stream.of(table.schema().fields())
-                .filter(field ->
-                        holds(field.dataType(), StringType.class) && !holds(field.dataType(), BinaryType.class))
+                .filter(field -> holds(JsonColumns.ownType(field), StringType.class)
+                        && !holds(field.dataType(), BinaryType.class))
                 .map(StructField::name)
                 .filter(column -> !table.isRepeated(column))
                 .toList();

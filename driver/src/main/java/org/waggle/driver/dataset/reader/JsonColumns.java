@@ -44,13 +44,18 @@ public final class JsonColumns {
         return DataTypes.createStructField(field.name(), DataTypes.StringType, true, marks);
     }
 
+    /** Returns the type of a column's values, which is not text just because they keep their digits. */
+    public static DataType ownType(StructField field) {
+        return field.metadata().contains(DIGITS_KEY)
+                ? DataType.fromJson(field.metadata().getString(DIGITS_KEY))
+                : field.dataType();
+    }
+
     /** Gives the columns of {@link #withDigits} their own types back, once prompts and rewards have read them. */
     public static Dataset<Row> restored(Dataset<Row> rows) {
         Dataset<Row> result = rows;
         for (StructField field : rows.schema().fields()) {
-            DataType type = field.metadata().contains(DIGITS_KEY)
-                    ? DataType.fromJson(field.metadata().getString(DIGITS_KEY))
-                    : field.dataType();
+            DataType type = ownType(field);
             if (!type.equals(field.dataType())) {
                 // Spark parses only objects and lists.
                 Column object = concat(lit("{\"value\":"), col(RowColumns.quoted(field.name())), lit("}"));

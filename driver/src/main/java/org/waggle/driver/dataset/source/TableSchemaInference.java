@@ -18,6 +18,7 @@ import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.functions;
+import org.apache.spark.sql.types.NumericType;
 import org.apache.spark.sql.types.StringType;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
@@ -77,8 +78,11 @@ public final class TableSchemaInference {
     public static SortedMap<String, String> columns(StructType types, String path, NamedColumns named) {
         ObjectNode samples = (ObjectNode) new Schema().addTypes(types).samples();
         jsonColumns(List.of(types))
-                .keySet()
-                .forEach(name -> samples.putArray(name).add(Schema.ANY_TEXT));
+                .forEach((name, field) -> samples.set(
+                        name,
+                        JsonColumns.ownType(field) instanceof NumericType
+                                ? samples.numberNode(0)
+                                : samples.arrayNode().add(Schema.ANY_TEXT)));
         return new ColumnDetection(new Schema().addTypes(samples), columns -> {})
                 .roles(path, ReadingModel.naming(named));
     }
