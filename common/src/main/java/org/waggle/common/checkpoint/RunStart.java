@@ -51,9 +51,17 @@ public record RunStart(Storage storage, RunFolder folder) {
         entries(folder.root()).filter(this::isWritten).forEach(storage::delete);
     }
 
-    /** Claims the folder of a run whose server ended during its start, which an earlier release did not mark. */
-    public void markInterrupted() {
-        if (holdsOnlySnapshots()) {
+    /**
+     * Claims the folder of a run whose server ended during its start, which an earlier release did not mark.
+     *
+     * @param submitted in epoch milliseconds; an older file is a user's, whatever its name
+     */
+    public void markInterrupted(long submitted) {
+        if (holdsOnlySnapshots()
+                && entries(folder.root())
+                        .filter(this::isWritten)
+                        .flatMap(this::files)
+                        .allMatch(file -> file.getModificationTime() >= submitted)) {
             mark();
         }
     }
@@ -70,18 +78,17 @@ public record RunStart(Storage storage, RunFolder folder) {
         List<String> names = entries(folder.root())
                 .filter(entry ->
                         entry.getName().startsWith(folder.data().getName()) && !isAmong(entry, folder.tables()))
-                .flatMap(this::fileNames)
+                .flatMap(this::files)
+                .map(file -> file.getPath().getName())
                 .filter(name -> !name.startsWith(".") && !name.equals(MANIFEST))
                 .toList();
         return (!names.isEmpty() || storage.exists(folder.tables()))
                 && names.stream().allMatch(name -> name.matches("(train|held-out)-\\d{5}(_\\d{5})?\\.parquet"));
     }
 
-    private Stream<String> fileNames(Path entry) {
+    private Stream<FileStatus> files(Path entry) {
         return storage.list(entry).stream()
-                .flatMap(found -> found.isDirectory()
-                        ? fileNames(found.getPath())
-                        : Stream.of(found.getPath().getName()));
+                .flatMap(found -> found.isDirectory() ? files(found.getPath()) : Stream.of(found));
     }
 
     private boolean isWritten(Path entry) {

@@ -78,7 +78,7 @@ record InterruptedRuns(Storage storage, RunRecords records) {
                 StoredOrder.isIn(storage, folder) && before.needs().isEmpty();
         boolean isPrepared = storage.exists(new RunFolder(folder).recipe());
         if (!isPrepared) {
-            new RunStart(storage, new RunFolder(folder)).markInterrupted();
+            new RunStart(storage, new RunFolder(folder)).markInterrupted(before.submitted());
         }
         if (!isPrepared && !canBePrepared) {
             return before.in(

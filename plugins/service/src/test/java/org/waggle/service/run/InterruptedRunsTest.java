@@ -64,8 +64,8 @@ class InterruptedRunsTest {
                 .containsExactly(5L, List.of("@steps=3"), Labels.NONE);
     }
 
-    private Path unpreparedWith(String files) {
-        Path folder = run(RunState.PREPARING, 1);
+    private Path unpreparedWith(String files, long submitted) {
+        Path folder = run(RunState.PREPARING, submitted);
         for (String name : (files + " console.log .waggle-order/order.json").split(" ", -1)) {
             storage.makeFolder(new Path(folder, name).getParent());
             storage.replace(new Path(folder, name), new byte[1]);
@@ -82,7 +82,7 @@ class InterruptedRunsTest {
                 "data-tables/shop/part-0.parquet"
             })
     void anOrderThatAnEarlierReleaseLeftHalfPreparedStartsAgain(String files) {
-        Path folder = unpreparedWith(files);
+        Path folder = unpreparedWith(files, 1);
 
         assertThat(runs.resumable(List.of(folder))).containsOnlyKeys(folder);
         RunFolder.create(storage, folder);
@@ -95,8 +95,16 @@ class InterruptedRunsTest {
     @ValueSource(
             strings = {"data/train-00000-of-00001.parquet", "data/manifest.json", "data-raw.csv", "reward-code/a.py"})
     void aRestartDoesNotClaimAUsersFiles(String file) {
-        Path folder = unpreparedWith(file);
+        assertKeeps(unpreparedWith(file, 1), file);
+    }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"data/train-00000.parquet", "data-tables/shop/part-0.parquet"})
+    void aRestartDoesNotClaimFilesThatAreOlderThanTheSubmission(String file) {
+        assertKeeps(unpreparedWith(file, Long.MAX_VALUE), file);
+    }
+
+    private void assertKeeps(Path folder, String file) {
         runs.resumable(List.of(folder));
 
         assertThatThrownBy(() -> RunFolder.create(storage, folder)).hasMessageContaining("it is not empty");
