@@ -58,6 +58,8 @@ class UnreadFilesIT {
         train.jsonl | extra#.parquet
         train.jsonl | test.csv
         train.jsonl validation.jsonl | test.csv
+        data/train#.jsonl data/validation#.jsonl | test.csv
+        sums_train.jsonl sums_dev.jsonl | sums_test.csv
         train.jsonl test.jsonl | extra.jsonl
         train.jsonl test.jsonl | more/b.json
         train_2025.jsonl test.jsonl | train_2024.csv
@@ -95,6 +97,7 @@ class UnreadFilesIT {
                 "_SUCCESS _committed_1 .part-00000.json.crc lang=en/part-00000-1f.c000.json",
                 "train.jsonl train.csv train.jsonl.xz data/train#.parquet validation.jsonl test.jsonl test.csv",
                 "train.jsonl validation.jsonl test.jsonl test_ids.txt",
+                "train.jsonl validation.jsonl eval_results.csv test_predictions.csv test_ids.txt",
                 "train.jsonl test.jsonl dev.csv",
                 "data/train#.jsonl train.csv data.zip images/a.png images.tar.gz paper.pdf requirements.txt",
                 "helpful-base/train.jsonl helpful-base/test.jsonl red-team-attempts/red_team_attempts.jsonl",
@@ -103,6 +106,13 @@ class UnreadFilesIT {
             })
     void ordinaryFoldersPass(String names) throws IOException {
         assertThat(data.shown(write(names), "sft")).contains("1 to train on");
+        assertThat(data.refusals()).isEmpty();
+    }
+
+    @Test
+    void trlsPreprocessingNeedsNoTestSplit() throws IOException {
+        data.shown(write("train.jsonl validation.jsonl test.csv").replace("}", ", preprocessing: trl}"), "sft");
+
         assertThat(data.refusals()).isEmpty();
     }
 

@@ -75,10 +75,17 @@ public record SplitName(String name) {
         return path.substring(path.lastIndexOf('/') + 1);
     }
 
-    /** Returns what the files of one table's splits share: the folder, and the other words before any dot. */
+    /** Returns what the files of one table's splits share: the folder, and the topic. */
     private static String subject(String path) {
-        String folder = path.substring(0, path.lastIndexOf('/') + 1);
-        return folder + stem(fileName(path)).otherWords().toString().toLowerCase(Locale.ROOT);
+        return path.substring(0, path.lastIndexOf('/') + 1) + topic(path);
+    }
+
+    /** Returns the other words of a file's name, before any dot or the number of a shard. */
+    public static String topic(String path) {
+        return stem(SHARD.matcher(fileName(path)).replaceFirst("$1"))
+                .otherWords()
+                .toString()
+                .toLowerCase(Locale.ROOT);
     }
 
     private static SplitName stem(String file) {

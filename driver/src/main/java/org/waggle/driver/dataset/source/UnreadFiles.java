@@ -23,6 +23,7 @@ import org.waggle.driver.dataset.layout.SplitName;
 import org.waggle.driver.dataset.schema.Quote;
 import org.waggle.executor.prompt.task.DataFormat;
 import org.waggle.executor.prompt.task.Dataset;
+import org.waggle.executor.prompt.task.Preprocessing;
 
 /** Reports the files of a dataset that are not read although they may hold rows, which stops a new run. */
 public record UnreadFiles(Storage storage, Dataset settings) {
@@ -53,11 +54,16 @@ public record UnreadFiles(Storage storage, Dataset settings) {
         refuseTopics(files, trained);
         // A further held-out split is not needed, except a sole test split, whose questions must stay out of training.
         boolean isSplit = rest.size() < files.size() || files.stream().anyMatch(file -> file.use() == Use.HELD_OUT);
-        boolean lacksTests = !settings.heldOut().splitsTrainingData()
+        boolean lacksTests = settings.preprocessing() instanceof Preprocessing.Standard
+                && !settings.heldOut().splitsTrainingData()
                 && files.stream().noneMatch(file -> file.use() != Use.NO_DATA && new SplitName(file.group()).isTest());
-        Predicate<SplitName> isSpare = split -> isSplit && split.isHeldOut() && !(lacksTests && split.isTest());
+        Set<String> topics =
+                trained.stream().map(file -> SplitName.topic(file.name())).collect(Collectors.toSet());
+        Predicate<String> isSpare = name -> isSplit
+                && SplitName.of(name).isHeldOut()
+                && !(lacksTests && SplitName.of(name).isTest() && topics.contains(SplitName.topic(name)));
         List<DataFile> unread = rest.stream()
-                .filter(file -> !isSpare.test(SplitName.of(file.name())))
+                .filter(file -> !isSpare.test(file.name()))
                 .filter(new RowFiles(storage, settings.format(), settings.columns()::values).among(files))
                 .toList();
         return trained.isEmpty()
