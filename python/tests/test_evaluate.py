@@ -148,6 +148,14 @@ def test_files_with_other_class_names_are_refused_only_if_the_column_is_read(spa
     assert waggle.Model.load(TINY_MODEL).transform(files, "text", max_tokens=1).count() == 8
 
 
+def test_numbered_files_with_other_class_names_are_refused(spark, tmp_path):
+    _moods("sad", "glad").to_parquet(tmp_path / "task1.parquet")
+    _moods("plain", "ironic").to_parquet(tmp_path / "task2.parquet")
+
+    with pytest.raises(waggle.Error, match=r"its class names differ between .*task1.* and .*task2"):
+        waggle.evaluate(TINY_MODEL, tmp_path, labelCol="mood", max_tokens=1)
+
+
 def test_the_numbers_of_a_json_file_are_read_as_written_and_returned_as_numbers(spark, tmp_path):
     file = tmp_path / "rows.jsonl"
     file.write_text('{"price": 19.90, "item": {"kg": 1.50}, "answer": 4.0, "text": "19.90 1.50", "reply": "Yes"}')
@@ -158,6 +166,15 @@ def test_the_numbers_of_a_json_file_are_read_as_written_and_returned_as_numbers(
     assert filled.score == written.score
     assert (filled.price, filled.item.kg, filled.answer) == (19.9, 1.5, 4.0)
     assert waggle.evaluate(model, file, inputCol="text", reward="random", max_tokens=1).rows.first().price == 19.9
+
+
+def test_a_number_is_one_slice_however_a_file_writes_it(spark, tmp_path):
+    file = tmp_path / "rows.jsonl"
+    file.write_text('{"prompt": "Hi", "level": 4.5}\n{"prompt": "Ho", "level": 4.50}')
+
+    result = waggle.evaluate(TINY_MODEL, file, reward="random", by="level", max_tokens=1)
+
+    assert len({one["name"] for one in result.metrics if one["kind"] == "slice"}) == 1
 
 
 def test_an_untrained_model_predicts_the_classes_of_a_file(tmp_path):

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -72,14 +71,9 @@ public record ClassLabels(Map<String, List<String>> names, Map<String, String> c
         return found;
     }
 
-    /** Files whose names differ only in digits are shards of one table, so only the first of them is read. */
     private static ClassLabels pooled(Storage storage, DataFormat format, List<FileStatus> files) {
-        Map<String, Path> shards = new LinkedHashMap<>();
-        files.stream()
+        List<Map.Entry<Path, ClassLabels>> stored = files.parallelStream()
                 .map(FileStatus::getPath)
-                .forEach(file -> shards.putIfAbsent(
-                        file.getParent() + "/" + file.getName().replaceAll("[0-9]", ""), file));
-        List<Map.Entry<Path, ClassLabels>> stored = List.copyOf(shards.values()).parallelStream()
                 .map(file -> Map.entry(file, read(storage, format, file)))
                 .toList();
         ClassLabels found = new ClassLabels(new TreeMap<>(), new TreeMap<>());
