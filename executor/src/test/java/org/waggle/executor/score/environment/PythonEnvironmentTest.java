@@ -168,6 +168,8 @@ class PythonEnvironmentTest {
                 .contains("*** in /find?key=***")
                 .doesNotContain("honey");
         assertThat(run(episode, "'Error: honey+comb= is refused'")).isEqualTo("Error: *** is refused");
+        assertThat(run(episode, "'Error: none has honey+comb='")).isEqualTo("Error: none has ***");
+        assertThat(run(episode, "{'error': None, 'owner': 'honey+comb='}")).contains("honey+comb=");
         assertThat(run(episode, "['price at /find?key=0123456789abcdef']")).isEqualTo("['price at /find?key=***']");
     }
 

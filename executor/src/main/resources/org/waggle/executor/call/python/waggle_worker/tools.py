@@ -20,8 +20,8 @@ WRONG_THREAD = ("signal only works in main thread", "SQLite objects created in a
 # Far more than a model reads, and little enough that the JVM can hold it for all open episodes.
 MAX_CHARACTERS = 1 << 20
 
-# How a result begins if a tool has caught its own exception.
-ERROR = re.compile(r"(?i).{0,40}(error|exception|fail|traceback)")
+# How a result begins if a tool has caught its own exception. A field such as "error": null says that it has not.
+ERROR = re.compile(r"(?i).{0,40}(error|exception|fail|traceback)(?!\w*\W?\s*[:=]\s*(null|none|false)\s*[,})])")
 
 # What a call returned, and what it raised.
 Result = tuple[Any, "BaseException | None"]
