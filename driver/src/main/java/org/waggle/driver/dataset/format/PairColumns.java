@@ -39,8 +39,15 @@ public record PairColumns(Map<String, String> source) implements Serializable {
         }
     }
 
-    /** Swaps the sides of a binarized row. An SFT target that repeated the chosen side then repeats the new one. */
+    /**
+     * Swaps the sides of a binarized row. An SFT target that repeated the chosen side then repeats the new one, and a
+     * soft label p becomes max(p, 1 - p), so that it prefers the new one.
+     */
     public void flip(ObjectNode row) throws BadRow {
+        double probability = ColumnPath.value(row, column(RowTask.PROBABILITY)).asDouble(1);
+        if (probability < 0.5) {
+            ColumnPath.replace(row, column(RowTask.PROBABILITY), row.numberNode(1 - probability));
+        }
         JsonNode chosen = ColumnPath.value(row, column(RowTask.CHOSEN));
         JsonNode rejected = ColumnPath.value(row, column(RowTask.REJECTED));
         if (column(RowTask.CHOSEN).equals(source.get(RowTask.MESSAGES))
