@@ -129,6 +129,41 @@ class SameQuestionsIT {
     }
 
     @Test
+    void ofAPhaseWithSeparateHeldOutDataOnlyThoseAreReadForTheRunsTask() throws IOException {
+        Path all = file("all.jsonl", 0, 20, TEXT::formatted);
+        // A snapshot of these files would fail, since no row remains to train on.
+        file("own/train.jsonl", 0, 6, n -> chat("Be brief", n + "+1="));
+        file("own/test.jsonl", 0, 6, n -> chat("Be brief", n + "+1="));
+
+        assertThat(checked("{path: '%s', held-out: 0}".formatted(all), "'%s/own'".formatted(folder)))
+                .contains("14 to train on, 0 held out, 6 dropped as held out elsewhere", "no usable rows remain");
+    }
+
+    @Test
+    void whatAPhaseHoldsOutIsTakenFromItsStoredSnapshot() throws IOException {
+        IntFunction<String> row = n -> chat("Be brief", n + "+1=");
+        Path first = file("first.jsonl", 0, 20, row);
+        Path recipe = Files.writeString(
+                folder.resolve("recipe.yaml"), """
+                models: {policy: '%s'}
+                task: {path: '%2$s', held-out: 0}
+                evaluators: {}
+                phases:
+                  - {type: sft, name: first, steps: 1, task: {path: '%3$s', held-out: 6}}
+                  - {type: sft, name: last, steps: 1, task: {path: '%2$s', held-out: 0}}
+                """.formatted(data.model(), file("all.jsonl", 0, 30, row), first));
+        Path run = folder.resolve("run");
+        Waggle.spark(SharedSpark.MASTER, "train", recipe.toString(), "--run=" + run);
+        Files.delete(first);
+        Files.delete(run.resolve("data-phases/last/manifest.json"));
+
+        Waggle.Outcome outcome =
+                Waggle.spark(SharedSpark.MASTER, "train", "--resume=" + run, "--set=phases.last.steps=2");
+
+        assertThat(outcome.out() + outcome.err()).contains("24 to train on, 0 held out, 6 dropped");
+    }
+
+    @Test
     void aPhaseKeepsOtherProblemsInSystemMessages() throws IOException {
         Path chats = file("chats.jsonl", 0, 20, n -> chat(n + "+1=", "Solve"));
 
@@ -208,13 +243,17 @@ class SameQuestionsIT {
     }
 
     private String checked(String task, Path own, int heldOut) throws IOException {
+        return checked(task, "{path: '%s', held-out: %d}".formatted(own, heldOut));
+    }
+
+    private String checked(String task, String own) throws IOException {
         Path recipe = Files.writeString(
                 folder.resolve("recipe.yaml"), """
                 models: {policy: '%s'}
                 task: %s
                 rewards: finished
-                phases: [{type: sft, task: {path: '%s', held-out: %d}}, %s]
-                """.formatted(data.model(), task, own, heldOut, DataPreview.GRPO));
+                phases: [{type: sft, task: %s}, %s]
+                """.formatted(data.model(), task, own, DataPreview.GRPO));
         Waggle.Outcome outcome = Waggle.spark(SharedSpark.MASTER, "check", recipe.toString());
         return outcome.out() + outcome.err();
     }

@@ -77,7 +77,7 @@ public record ChangedData(JavaSparkContext spark, RunFolder run, Log log) {
         }
         try {
             return mayDiffer(rows, stored)
-                    ? differences(recipe, task, rows, besideStored(required), stored)
+                    ? differences(recipe, task, rows, besideStored(required).storedIn(run::dataOfPhase), stored)
                     : List.of();
         } catch (RunException e) {
             if (e.kind() == FailureKind.STOPPED) {

@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
@@ -39,6 +38,7 @@ import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.dataset.validation.RequiredColumns.Sibling;
 import org.waggle.driver.dataset.validation.RowStatus;
 import org.waggle.driver.spark.HadoopSettings;
+import org.waggle.driver.spark.files.DriverFiles;
 import org.waggle.executor.model.policy.ModelSpec;
 import org.waggle.executor.prompt.task.DerivedTask;
 import org.waggle.executor.prompt.task.HeldOut;
@@ -182,29 +182,37 @@ public final class Datasets {
     }
 
     /**
-     * Prepares a dataset while its siblings are open. Each is snapshotted into a temporary folder, since two datasets
-     * need each other's held-out rows, so that neither can wait for the other's final snapshot.
+     * Prepares a dataset while its siblings are open. One whose split is taken from its training data, and is not
+     * stored yet, is snapshotted into a temporary folder, since two datasets need each other's held-out rows.
      *
-     * @param before may write a sibling's snapshot in another way
+     * @param before may write that snapshot in another way
      */
     private static <T> T amongSiblings(
             Snapshot snapshot, Log log, BiConsumer<Snapshot, Path> before, Function<Snapshot, T> work) {
-        RequiredColumns required = snapshot.required();
-        List<Sibling> unopened = required.siblings().stream()
+        List<Sibling> unopened = snapshot.required().siblings().stream()
                 .filter(sibling -> mayLeak(snapshot.settings(), DerivedTask.source(sibling.task())))
                 .toList();
         if (unopened.isEmpty()) {
-            return preparing(snapshot, log, () -> work.apply(snapshot));
+            return preparing(snapshot, List.of(), log, work);
         }
-        try (TemporaryData scratch = new TemporaryData(snapshot.spark())) {
+        JavaSparkContext spark = snapshot.spark();
+        try (TemporaryData scratch = new TemporaryData(spark)) {
             List<Sibling> opened = new ArrayList<>();
             for (Sibling sibling : unopened) {
-                Path folder = new Path(scratch.folder(), "sibling-" + unopened.indexOf(sibling));
                 try {
-                    Snapshot other = snapshot(snapshot.spark(), sibling.task(), snapshot.model(), sibling.required())
+                    Snapshot other = snapshot(spark, sibling.task(), snapshot.model(), sibling.required())
                             .orElseThrow();
-                    before.accept(other, folder);
-                    opened.add(new Sibling(opened(other, folder, log.progressOnly()), sibling.required()));
+                    Path folder = new Path(scratch.folder(), "sibling-" + unopened.indexOf(sibling));
+                    if (!sibling.stored().isEmpty()
+                            && areAt(HadoopSettings.storage(spark), new Path(sibling.stored()))) {
+                        folder = new DriverFiles(spark).readable(new Path(sibling.stored()));
+                    } else if (other.settings().heldOut().splitsTrainingData()) {
+                        before.accept(other, folder);
+                    } else {
+                        opened.add(sibling.with(other.settings()));
+                        continue;
+                    }
+                    opened.add(sibling.with(opened(other, folder, log.progressOnly())));
                 } catch (RunException e) {
                     // Its own phase reports unusable data, and a begun run continues although they are gone.
                     if (e.kind() != FailureKind.INPUT) {
@@ -212,9 +220,7 @@ public final class Datasets {
                     }
                 }
             }
-            Snapshot own =
-                    new Snapshot(snapshot.spark(), snapshot.settings(), snapshot.model(), required.among(opened));
-            return preparing(own, log, () -> work.apply(own));
+            return preparing(snapshot, opened, log, work);
         }
     }
 
@@ -229,15 +235,18 @@ public final class Datasets {
 
     /** Snapshots a dataset to evaluate on. {@link #opened} then reuses that. */
     public static void unseen(Snapshot snapshot, Path folder, UnseenRows.Choice rows, Log log) {
-        preparing(snapshot, log, () -> rows.write(snapshot, folder));
+        preparing(snapshot, List.of(), log, own -> rows.write(own, folder));
     }
 
-    private static <T> T preparing(Snapshot snapshot, Log log, Supplier<T> work) {
-        return ScanProgress.shown(
+    private static <T> T preparing(Snapshot snapshot, List<Sibling> siblings, Log log, Function<Snapshot, T> work) {
+        RowTask settings = snapshot.settings();
+        Snapshot own = new Snapshot(
                 snapshot.spark(),
-                "preparing " + Table.described(snapshot.settings().path()),
-                log,
-                work);
+                settings,
+                snapshot.model(),
+                snapshot.required().among(siblings));
+        return ScanProgress.shown(
+                own.spark(), "preparing " + Table.described(settings.path()), log, () -> work.apply(own));
     }
 
     /**

@@ -163,7 +163,7 @@ public record DataCheck(LazySpark spark, Storage storage, Log log, Extent extent
             return new Opened(phase.task(), RowSample.ALL);
         }
         Path folder = folder(phase.name());
-        RequiredColumns required = RequiredColumns.of(whole, recipe, phase);
+        RequiredColumns required = RequiredColumns.of(whole, recipe, phase).storedIn(this::folder);
         RowSample sample = sampled(phase.task(), model, required, folder, log);
         Task task = Datasets.opened(spark.context(), phase.task(), model, required, folder, log);
         return new Opened(PhaseTasks.validated(recipe, phase, task), sample);

@@ -16,6 +16,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.Split;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.spi.Task;
 import org.waggle.driver.dataset.format.Fingerprint;
 import org.waggle.driver.dataset.source.DataOrigin;
 import org.waggle.driver.dataset.source.Source;
@@ -31,9 +32,9 @@ import org.waggle.executor.prompt.task.Preprocessing;
 import org.waggle.executor.prompt.task.RowTask;
 
 /**
- * Keeps out of training what a dataset's held-out and test rows ask, what those of its opened siblings ask and, if it
- * is a phase's own, what those of the run ask. {@link HeldOutOverlap} saves this pass over the data where only equal
- * prompts can match.
+ * Keeps out of training what a dataset's held-out and test rows ask, what those of its siblings ask and, if it is a
+ * phase's own, what those of the run ask. {@link HeldOutOverlap} saves this pass over the data where only equal prompts
+ * can match.
  *
  * @param trained the snapshot's training data
  */
@@ -66,10 +67,10 @@ public record ReservedQuestions(Snapshot snapshot, DataOrigin trained) {
         List<Dataset<Row>> reserved = ofDataset();
         RequiredColumns required = snapshot.required();
         Stream.concat(
-                        Stream.ofNullable(required.measured()),
+                        Stream.ofNullable(required.measured()).filter(SnapshotTask.class::isInstance),
                         required.siblings().stream().map(Sibling::task))
-                .flatMap(task -> task instanceof SnapshotTask opened ? Stream.of(opened) : Stream.empty())
-                .filter(other -> !required.consumers().onlyMeasure() && other.size(Split.HELD_OUT) > 0)
+                .filter(other -> !required.consumers().onlyMeasure())
+                .filter(other -> other instanceof RowTask || other.size(Split.HELD_OUT) > 0)
                 .forEach(other -> reserved.addAll(ofOther(other)));
         if (reserved.isEmpty()) {
             return rows;
@@ -114,25 +115,29 @@ public record ReservedQuestions(Snapshot snapshot, DataOrigin trained) {
         return reserved;
     }
 
-    /** A snapshot does not store test rows, so they are read from the task's data. */
-    private List<Dataset<Row>> ofOther(SnapshotTask other) {
-        FlatMapFunction<Long, Problem> heldOut =
-                file -> other.problems(Split.HELD_OUT, file.intValue()).iterator();
-        List<Dataset<Row>> reserved = new ArrayList<>();
-        reserved.add(Questions.askedBy(snapshot.session().range(other.files(Split.HELD_OUT)), heldOut));
-        RowTask settings = other.settings();
+    /** A snapshot does not store test rows, so they are read from the task's data, as is all of an unopened task. */
+    private List<Dataset<Row>> ofOther(Task task) {
+        RowTask settings = task instanceof SnapshotTask opened ? opened.settings() : (RowTask) task;
         Snapshot reader = new Snapshot(snapshot.spark(), settings, snapshot.model(), RequiredColumns.NONE)
                 .of(snapshot.sample())
                 .splitBy(new RowSplit(0, RowSplit.Marks.VALIDATION));
+        List<Dataset<Row>> reserved = new ArrayList<>();
         try {
+            if (task instanceof SnapshotTask other) {
+                FlatMapFunction<Long, Problem> heldOut =
+                        file -> other.problems(Split.HELD_OUT, file.intValue()).iterator();
+                reserved.add(Questions.askedBy(snapshot.session().range(other.files(Split.HELD_OUT)), heldOut));
+                if (SnapshotManifest.read(reader.storage(), new Path(other.folder()))
+                        .filter(manifest -> manifest.counts().containsKey(RowStatus.TEST))
+                        .isPresent()) {
+                    reserved.add(marked(reader));
+                }
+            } else {
+                reader.origins().heldOut(settings).forEach(set -> reserved.add(read(reader, set, RowValidator::asked)));
+            }
             reader.origins()
                     .otherTests(settings)
                     .forEach(test -> reserved.add(read(reader, test, RowValidator::asked)));
-            if (SnapshotManifest.read(reader.storage(), new Path(other.folder()))
-                    .filter(manifest -> manifest.counts().containsKey(RowStatus.TEST))
-                    .isPresent()) {
-                reserved.add(marked(reader));
-            }
         } catch (RunException e) {
             // A begun run continues although its data are gone.
             if (e.kind() != FailureKind.INPUT) {

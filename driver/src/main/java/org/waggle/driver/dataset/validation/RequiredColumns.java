@@ -7,8 +7,10 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.hadoop.fs.Path;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Records;
 import org.waggle.common.recipe.NodeRecipe;
@@ -46,8 +48,17 @@ public record RequiredColumns(
         Consumers consumers,
         List<Sibling> siblings)
         implements Serializable {
-    /** Another phase's task, with that phase's requirements, on which its split depends. */
-    public record Sibling(Task task, RequiredColumns required) implements Serializable {}
+    /**
+     * Another phase's task, with that phase's requirements, on which its split depends.
+     *
+     * @param stored the folder that may hold its snapshot; empty for none
+     */
+    public record Sibling(String phase, Task task, RequiredColumns required, String stored) implements Serializable {
+        /** Returns this sibling with another task. */
+        public Sibling with(Task other) {
+            return new Sibling(phase, other, required, stored);
+        }
+    }
 
     private static final Set<String> READ_HERE = Set.of(
             RowTask.PROMPT, RowTask.MESSAGES, RowTask.TOOLS, RowTask.COMPLETION, RowTask.CHOSEN, RowTask.REJECTED);
@@ -108,7 +119,7 @@ public record RequiredColumns(
         return among(whole.parts().stream()
                 .flatMap(part -> part.phases().stream()
                         .filter(this::hasSibling)
-                        .map(phase -> new Sibling(phase.task(), of(part, phase))))
+                        .map(phase -> new Sibling(phase.name(), phase.task(), of(part, phase), "")))
                 .toList());
     }
 
@@ -119,6 +130,17 @@ public record RequiredColumns(
                         .anyMatch(phase -> phase.trains()
                                 && phase.model().equals(other.model())
                                 && !phase.name().equals(other.name()));
+    }
+
+    /** Returns these requirements, given the folder of each phase's snapshot by the phase's name. */
+    public RequiredColumns storedIn(Function<String, Path> folders) {
+        return among(siblings.stream()
+                .map(one -> new Sibling(
+                        one.phase(),
+                        one.task(),
+                        one.required(),
+                        folders.apply(one.phase()).toString()))
+                .toList());
     }
 
     /** Returns these requirements with other siblings. */

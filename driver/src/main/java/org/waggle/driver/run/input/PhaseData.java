@@ -55,7 +55,7 @@ public record PhaseData(JavaSparkContext spark, RunFolder folder, Log log) {
                 spark,
                 phase.task(),
                 model,
-                RequiredColumns.of(whole, bound, phase),
+                RequiredColumns.of(whole, bound, phase).storedIn(folder::dataOfPhase),
                 folder.dataOfPhase(phase.name()),
                 progress);
     }

@@ -149,7 +149,7 @@ public record PhaseTasks(
                         context.spark(),
                         task,
                         context.specs().get(0),
-                        RequiredColumns.of(whole, context.recipe(), phase),
+                        RequiredColumns.of(whole, context.recipe(), phase).storedIn(folder::dataOfPhase),
                         folder.dataOfPhase(phase.name()),
                         ofRows));
     }
