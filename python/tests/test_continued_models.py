@@ -26,3 +26,16 @@ def test_a_model_its_checkpoint_and_its_saved_stage_keep_the_format(spark, tmp_p
         capsys.readouterr()
         waggle.Sft(model, steps=1).fit(table, tmp_path / f"next-{number}")
         assert r"Return JSON.<|im_end|>\n<|im_start|>user\nExtract: A table for" in capsys.readouterr().out
+
+
+def test_another_prompt_column_fills_the_template_for_all_compared_models(spark, tmp_path):
+    table = spark.createDataFrame([(f"A table for {n}.", f"{n}") for n in range(4)], "text string, label string")
+    model = waggle.Sft(TINY_MODEL, steps=1, settings=FORMAT).fit(table, tmp_path / "run").setParams(maxTokens=8, temperature=1.0)
+    base = waggle.Model(TINY_MODEL).setParams(maxTokens=8, temperature=1.0)
+
+    def answers(column):
+        rows = spark.createDataFrame([("Two seats.", "2")], f"{column} string, label string")
+        compared = waggle.evaluate({"base": base, "sft": model}, rows, reward="random").rows.first()
+        return model.transform(rows).first().answer, compared.base.text, compared.sft.text
+
+    assert answers("question") == answers("text")

@@ -88,6 +88,21 @@ class ContinuedModelIT {
     }
 
     @Test
+    void anotherPromptColumnFillsTheTemplateUnlessItIsFilledIn() {
+        TableModel model = TableModel.open(SharedSpark.session(), first);
+        Function<String, Double> score =
+                columns -> model.scored(SharedSpark.session().sql("select '2' party, " + columns), "", "party", "score")
+                        .first()
+                        .getAs("score");
+        double trained = score.apply("'A table.' ticket");
+
+        assertThat(score.apply("'A table.' question")).isEqualTo(trained);
+        assertThat(score.apply("'Extract: A table.' prompt")).isEqualTo(trained);
+        assertThatThrownBy(() -> score.apply("explode(array('A table.', 'Extract: A table.')) prompt"))
+                .hasMessageStartingWith("Missing value: the column ticket (the model's prompts in training were");
+    }
+
+    @Test
     void aStopStringThatWouldCutOffTheNewRepliesIsDropped() throws IOException {
         String longer = file("longer.jsonl", "{\"ticket\": \"A table.\", \"party\": \"The END is near.\"}");
         String third = folder.resolve("third").toString();

@@ -183,9 +183,20 @@ public record TableComparison(String reward, String label, String input, List<St
     /** Returns a model's prompt column; empty if it is to infer it. */
     private String prompts(List<Contender> models, int index, Judging judging, Dataset<Row> rows) {
         String prompts = input.isEmpty() ? models.get(index).ownInput(TableColumns.of(rows)) : input;
+        if (!prompts.isEmpty()) {
+            return prompts;
+        }
+        String column = TableRoles.ownPrompt(judging.roles());
+        // A model that Waggle has not trained is asked as the first trained one is.
+        String shared = Stream.concat(Stream.of(models.get(index)), models.stream())
+                .filter(Contender::isTrained)
+                .findFirst()
+                .map(trained -> new TrainedTemplate(trained.model().model(), rows).around(column))
+                .orElse(column);
         // Without a label, the first model infers the column as transform does, which refuses to omit part of a prompt.
-        boolean isShared = prompts.isEmpty() && (index > 0 || judging.label() != null || hasOwnInput(models, rows));
-        return isShared ? TableRoles.ownPrompt(judging.roles()) : prompts;
+        return index > 0 || judging.label() != null || hasOwnInput(models, rows) || !shared.equals(column)
+                ? shared
+                : "";
     }
 
     private static boolean hasOwnInput(List<Contender> models, Dataset<Row> rows) {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.spark.sql.Column;
@@ -119,6 +120,20 @@ record TableInputs(
 
     private static boolean hasTemplate(InferenceModel model) {
         return model.spec().prompts() instanceof PromptRecipe.Chat;
+    }
+
+    /** Returns the inputs with an inferred column of prompts in the {@link TrainedTemplate}. */
+    TableInputs inTemplate(Dataset<Row> rows) {
+        // A column that is scored itself holds documents or conversations.
+        String prompt =
+                isNamed || others.contains(prompt()) ? prompt() : new TrainedTemplate(model, rows).around(prompt());
+        if (prompt.equals(prompt())) {
+            return this;
+        }
+        Map<String, String> all = new TreeMap<>(roles);
+        all.keySet().removeAll(List.of(RowTask.TEXT, RowTask.MESSAGES));
+        all.put(RowTask.PROMPT, prompt);
+        return new TableInputs(table, model, all, others, false);
     }
 
     /** Returns the inputs with one more column; an empty name adds none. */

@@ -194,7 +194,8 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
     public Dataset<Row> answered(
             Dataset<Row> table, String input, String output, SamplingSettings settings, RowSampling draws) {
         TableColumns columns = TableColumns.of(table);
-        TableInputs inputs = TableInputs.of(columns, model, input).ofPrompts();
+        TableInputs inputs =
+                TableInputs.of(columns, model, input).inTemplate(table).ofPrompts();
         EpisodeRunner.requireRoomForPrompt(model.spec(), settings);
         requireVariety(settings, draws);
         InferenceHints.printIgnored(model.spec(), settings);
@@ -226,7 +227,7 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
         requireVariety(settings, draws);
         InferenceHints.printIgnored(model.spec(), settings);
         TableColumns columns = TableColumns.of(table);
-        TableInputs inputs = TableInputs.of(columns, model, input);
+        TableInputs inputs = TableInputs.of(columns, model, input).inTemplate(table);
         RequiredColumns required =
                 RequiredColumns.NONE.with(runner.environment().component());
         Requests requests = requests(table, inputs, draws, required, isRandom(settings));
@@ -256,7 +257,7 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
         JavaSparkContext spark = context(table);
         Storage storage = HadoopSettings.storage(table.sparkSession());
         TableColumns columns = TableColumns.of(table);
-        TableInputs all = TableInputs.of(columns, model, input);
+        TableInputs all = TableInputs.of(columns, model, input).inTemplate(table);
         RunResolutionContext context = new RunResolutionContext(storage, spark.getConf());
         SamplerRunner runner = spec.read(context, model.spec(), settings, draws.samples(), new Seed(draws.seed()));
         Sampler sampler = runner.sampler().fittedTo(new ForcedText(TokenizerCache.prompts(model.spec())), ANY_PROMPT);
@@ -335,13 +336,13 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
     public Dataset<Row> scored(Dataset<Row> table, String input, String reply, String output) {
         TableColumns columns = TableColumns.of(table);
         CompletionColumn column = CompletionColumn.of(columns, model, input, reply);
-        InferenceRows rows = column.inputs().rows(RequiredColumns.NONE);
+        TableInputs inputs = column.inputs().inTemplate(table);
+        InferenceRows rows = inputs.rows(RequiredColumns.NONE);
         // Other texts are usually further completions to score.
-        new WholePrompts(column.inputs())
-                .require(table, name -> !ColumnName.of(name).isPromptPart());
+        new WholePrompts(inputs).require(table, name -> !ColumnName.of(name).isPromptPart());
         return mapped(
                 table,
-                column.inputs(),
+                inputs,
                 Source.Selection.WITH_ROLE,
                 RowSampling.one(0),
                 columns.withOutput(output, DataTypes.DoubleType).schema(),

@@ -57,9 +57,10 @@ record WholePrompts(TableInputs inputs, TableColumns table, InferenceModel model
         checkUntrainedParts();
         if (isInferred) {
             unreadText(rows, isReadElsewhere).ifPresent(column -> {
+                String prompt = table.isTemplate(inputs.prompt()) ? inputs.prompt() : "{" + inputs.prompt() + "}";
                 String joining = inputs.roles().containsKey(RowTask.MESSAGES)
                         ? "add it to the conversation"
-                        : "name the prompt as a template, such as \"{%s} {%s}\"".formatted(column, inputs.prompt());
+                        : "name the prompt as a template, such as \"{%s} %s\"".formatted(column, prompt);
                 throw RunException.input(
                         "Cannot infer whether column %s belongs to the prompt (if it does, %s; otherwise name the prompt's column)",
                         column, joining);

@@ -56,6 +56,21 @@ public final class ColumnTemplate {
                         part.group(1) == null ? part.group().substring(1) : texts.getOrDefault(part.group(1), "")));
     }
 
+    /** Returns a template with another column in each of its placeholders. */
+    public static String renamed(String template, String column) {
+        return PART.matcher(template)
+                .replaceAll(
+                        part -> Matcher.quoteReplacement(part.group(1) == null ? part.group() : "{" + column + "}"));
+    }
+
+    /** Returns whether a text may be the result of filling a template. */
+    public static boolean fits(String template, String text) {
+        String gap = "\0";
+        String marked =
+                filled(template, placeholders(template).stream().collect(Collectors.toMap(path -> path, path -> gap)));
+        return Pattern.matches("(?s)" + Pattern.quote(marked).replace(gap, "\\E.*\\Q"), text);
+    }
+
     private static String text(JsonNode row, String path) throws BadRow {
         if (ColumnPath.value(row, path).isMissingNode()) {
             throw new BadRow(
