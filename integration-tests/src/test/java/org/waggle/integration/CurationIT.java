@@ -99,6 +99,28 @@ class CurationIT {
     }
 
     @Test
+    void whatTrainingWouldNotReadStopsTheJob() throws IOException {
+        Path data = Files.createDirectory(folder.resolve("data"));
+        String row = "{\"prompt\": \"Who won %d?\", \"chosen\": \"r\", \"rejected\": \"x\","
+                + " \"chronicle\": \"In that year the cup went to team number %1$d after a long final.\"}";
+        Files.write(
+                data.resolve("train.jsonl"),
+                IntStream.range(0, 8).mapToObj(row::formatted).toList());
+        String stated = "{path: '%s', columns: {prompt: prompt, chosen: chosen, rejected: rejected}}".formatted(data);
+
+        assertThat(Curated.tried(data.toString(), folder.resolve("a"), "--reward", votes("r"))
+                        .err())
+                .contains("Cannot curate the data: the model would not see column chronicle");
+        assertThat(Curated.run(stated, folder.resolve("a"), "--reward", votes("r"))
+                        .rows("kept"))
+                .hasSize(8);
+        Files.writeString(data.resolve("more.jsonl"), row.formatted(9));
+        assertThat(Curated.tried(stated, folder.resolve("b"), "--reward", votes("r"))
+                        .err())
+                .contains("Cannot curate the data: files that may hold rows are not read: more.jsonl");
+    }
+
+    @Test
     void everyRowIsAccountedFor() throws IOException {
         Path data = Files.writeString(folder.resolve("pairs.jsonl"), """
             {"prompt": "q", "chosen": "gr", "rejected": "x"}

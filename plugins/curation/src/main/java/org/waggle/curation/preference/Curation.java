@@ -83,6 +83,7 @@ public record Curation(RowTask data, Criteria criteria, boolean flips, int revie
      */
     private Dataset<Row> scored(JavaSparkContext spark, CurationRewards rewards, VerifiedBroadcast verified) {
         PairSource source = PairSource.open(spark, data, rewards.channels(), rewards.readConversations());
+        source.requireAllRead(HadoopSettings.storage(spark));
         Dataset<Row> read = source.rows();
         return read.withColumn(POSITION, monotonically_increasing_id())
                 .repartitionByRange(

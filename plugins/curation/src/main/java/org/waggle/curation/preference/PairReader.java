@@ -2,6 +2,7 @@ package org.waggle.curation.preference;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Iterator;
 import java.util.List;
@@ -21,6 +22,7 @@ import org.waggle.driver.dataset.format.RowProblem;
 import org.waggle.driver.dataset.reader.RowDecoder;
 import org.waggle.driver.dataset.reader.RowLocation;
 import org.waggle.driver.dataset.schema.BadRow;
+import org.waggle.driver.dataset.unread.ColumnSurvey;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.dataset.validation.ReservedValues;
 import org.waggle.driver.dataset.validation.RowSplit;
@@ -97,6 +99,19 @@ record PairReader(
         // Spark passes the rows of call on to a filter as they are, without a schema.
         JsonNode columns = Rows.parse(read.getString(Rows.READ.fieldIndex(Rows.COLUMNS)));
         return new RowSplit(0, RowSplit.Marks.COUNTED).marked(columns, settings).isPresent();
+    }
+
+    /** Surveys the unread columns of rows that {@link #call} found valid. */
+    ColumnSurvey survey(Iterator<Row> valid) {
+        ColumnSurvey survey = new ColumnSurvey(settings.columns().values());
+        valid.forEachRemaining(row -> {
+            try {
+                survey.add(Rows.parse(row.getAs(Rows.COLUMNS)), MissingNode.getInstance(), problem(row));
+            } catch (BadRow e) {
+                // A column that is not read must not make its row invalid.
+            }
+        });
+        return survey;
     }
 
     Preference preference(Problem pair) {
