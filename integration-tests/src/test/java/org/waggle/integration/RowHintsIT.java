@@ -270,23 +270,33 @@ class RowHintsIT {
                 "'desirable', 'undesirable'", true,
                 "'correct', 'wrong'", true,
                 "'wrong', 'correct'", false,
+                "'safe', 'unsafe'", true,
+                "'right', 'wrong'", true,
+                "'pos', 'neg'", true,
                 "'False', 'True'", false,
                 "'0', '1'", false,
                 "'neg', 'pos'", false);
         for (Map.Entry<String, Boolean> names : isFirstGood.entrySet()) {
-            String classes = "{'waggle.classes': [%s]}".formatted(names.getKey());
-            SharedSpark.session()
-                    .sql("from values ('Hi', 'A', 0), ('Ho', 'B', 1) t(prompt, completion, label)")
-                    .withMetadata("label", Metadata.fromJson(classes.replace('\'', '"')))
-                    .createOrReplaceGlobalTempView("ratings");
-            assertThat(shown(
-                            "{type: table, name: global_temp.ratings, held-out: 0, columns: {prompt: prompt,"
-                                    + " completion: completion, label: label}}",
-                            "sft"))
-                    .as(classes)
+            assertThat(shown(rated(names.getKey()), "sft"))
+                    .as(names.getKey())
                     .contains(names.getValue() ? "[[A" : "[[B")
                     .doesNotContain(names.getValue() ? "[[B" : "[[A");
         }
+        assertThatThrownBy(() -> shown(rated("'keep', 'drop'"), "kto"))
+                .hasMessageContaining(
+                        "which class of column 'label' marks a good completion: its classes are keep, drop");
+    }
+
+    private static String rated(String names) {
+        SharedSpark.session()
+                .sql("from values ('Hi', 'A', 0), ('Ho', 'B', 1) t(prompt, completion, label)")
+                .withMetadata(
+                        "label",
+                        Metadata.fromJson(
+                                "{'waggle.classes': [%s]}".formatted(names).replace('\'', '"')))
+                .createOrReplaceGlobalTempView("ratings");
+        return "{type: table, name: global_temp.ratings, held-out: 0, columns: {prompt: prompt,"
+                + " completion: completion, label: label}}";
     }
 
     @Test

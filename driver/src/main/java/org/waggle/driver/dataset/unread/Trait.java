@@ -12,7 +12,7 @@ import org.waggle.executor.prompt.task.DataFormat;
 import org.waggle.executor.prompt.task.HeldOut;
 
 /** What one value of an unread column may be. */
-enum Trait {
+public enum Trait {
     /** It adds to what the row's other columns give the model. So do the next seven. */
     ADDED,
     /** It is not a word of that text either, and no date, hash or address. */
@@ -36,10 +36,11 @@ enum Trait {
     /** It says that something has failed. */
     REJECTION("rejected|fail(ed|ure)?|error|wrong|bad|incorrect|undesirable|dislike|thumbs.?down"
             + "|unsafe|harmful|toxic|unhelpful|not.?helpful|hallucinat(ed|ion)|inaccurate|unfaithful|poor"),
-    /** It passes or fails something, or leaves that open. */
-    VERDICT(BINARY.words + "|" + REJECTION.words
-            + "|approved|accepted|pending|pass(ed)?|success|ok|good|correct|desirable|like|thumbs.?up"
+    /** It says that something has passed. */
+    APPROVAL("approved|accepted|pass(ed)?|success|ok|good|correct|desirable|like|thumbs.?up"
             + "|safe|harmless|helpful|factual|accurate|faithful"),
+    /** It passes or fails something, or leaves that open. */
+    VERDICT(BINARY.words + "|" + REJECTION.words + "|" + APPROVAL.words + "|pending"),
     /** It is a number on a scale up to 10. */
     GRADE("[0-9](\\.[0-9]+)?|10(\\.0)?"),
     /** As a file's name, it would mean the training split. */
@@ -70,6 +71,11 @@ enum Trait {
         this.words = Pattern.compile(words, Pattern.CASE_INSENSITIVE);
     }
 
+    /** Returns whether a text is one of the words that have this trait. */
+    public boolean hasWord(String text) {
+        return words.matcher(text.strip()).matches();
+    }
+
     /** Returns the traits of the value at a path, given the texts of its row that are read. */
     static Set<Trait> of(String path, JsonNode value, ReadTexts read) {
         List<String> texts = ReadTexts.leaves(value);
@@ -97,8 +103,7 @@ enum Trait {
             case FLAG -> isFlag;
             case TRAIN -> split.filter(SplitName.Kind.TRAIN::equals).isPresent();
             case HELD_OUT -> split.filter(kind -> kind != SplitName.Kind.TRAIN).isPresent();
-            case BINARY, REJECTION, VERDICT, GRADE, SPLIT ->
-                trait.words.matcher(value.asText().strip()).matches();
+            case BINARY, REJECTION, APPROVAL, VERDICT, GRADE, SPLIT -> trait.hasWord(value.asText());
             case IMAGE -> value.equals(Schema.ANY_BINARY) || texts.stream().anyMatch(DataFormat.IMAGES::fits);
             case WEIGHT -> Schema.typed(value).isNumber() && isWeight(ColumnName.of(path), value.asDouble(), read);
         });

@@ -9,12 +9,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.spark.sql.Row;
+import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Components;
 import org.waggle.common.spi.Reward;
 import org.waggle.driver.dataset.format.DatasetFormats;
 import org.waggle.driver.dataset.reader.RowDecoder;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.source.ClassLabels;
+import org.waggle.driver.dataset.unread.Trait;
 import org.waggle.executor.prompt.task.Labels;
 import org.waggle.executor.prompt.task.RowTask;
 import org.waggle.executor.score.OwnRowsOnly;
@@ -31,7 +33,8 @@ public record NamedClasses(RowDecoder decoder, Map<String, List<String>> names) 
      * Returns a decoder that names the classes in the completion's, the answer's and the label's column. Indices stay
      * if they point to the choices of a question, or if only the user's code reads them.
      *
-     * @throws org.waggle.common.failure.RunException if the names of such a column differ between files
+     * @throws RunException if the names of such a column differ between files, or those of a label that is trained on
+     *     do not say which class is good
      */
     public static RowDecoder of(
             RowDecoder decoder, Map<String, String> roles, RequiredColumns required, ClassLabels classes) {
@@ -42,8 +45,12 @@ public record NamedClasses(RowDecoder decoder, Map<String, List<String>> names) 
                         .anyMatch(NamedClasses::readsAnswer);
         Map<String, List<String>> names = new TreeMap<>();
         if (isWritten || required.label()) {
-            classes.ofColumn(roles.getOrDefault(RowTask.LABEL, ""))
-                    .forEach((column, own) -> ratings(own).ifPresent(words -> names.put(column, words)));
+            classes.ofColumn(roles.getOrDefault(RowTask.LABEL, "")).forEach((column, own) -> {
+                ratings(own).ifPresent(words -> names.put(column, words));
+                if (!names.containsKey(column) && (required.label() || consumers.imitate())) {
+                    requireNumbers(column, own);
+                }
+            });
         }
         if (isWritten && !DatasetFormats.hasChoices(roles)) {
             Stream.of(RowTask.COMPLETION, RowTask.ANSWER)
@@ -59,20 +66,44 @@ public record NamedClasses(RowDecoder decoder, Map<String, List<String>> names) 
     }
 
     /**
-     * Returns the label of each class; empty if the names do not say which is good, so that the index decides. Of two
-     * classes, one label word tells both, as in {@code correct} and {@code wrong}.
+     * Returns the label of each class; empty if the names do not say which is good. Of two classes, one name tells
+     * both, as in {@code right} and {@code wrong}.
      */
     private static Optional<List<String>> ratings(List<String> classes) {
         if (classes.equals(List.of("1", "0"))) {
             return Optional.of(classes);
         }
-        return classes.stream()
-                .filter(Labels::isWord)
-                .findFirst()
-                .map(word -> Labels.isNegative(word) ? "1" : "0")
-                .map(opposite -> classes.stream()
-                        .map(name -> Labels.isWord(name) || classes.size() > 2 ? name : opposite)
-                        .toList());
+        List<String> known =
+                classes.stream().flatMap(name -> rating(name).stream()).toList();
+        if (known.isEmpty()
+                || (known.size() == classes.size()
+                        && known.stream().map(Labels::isNegative).distinct().count() == 1)) {
+            return Optional.empty();
+        }
+        String opposite = Labels.isNegative(known.get(0)) ? "1" : "0";
+        return Optional.of(classes.stream()
+                .map(name -> rating(name).orElse(classes.size() > 2 ? name : opposite))
+                .toList());
+    }
+
+    private static Optional<String> rating(String name) {
+        if (Labels.isWord(name)) {
+            return Optional.of(name);
+        }
+        if (Trait.REJECTION.hasWord(name) || name.matches("(?i)neg(ative)?")) {
+            return Optional.of("0");
+        }
+        return Trait.APPROVAL.hasWord(name) || name.matches("(?i)pos(itive)?") ? Optional.of("1") : Optional.empty();
+    }
+
+    /** Numbers rate by their index, which says nothing about other names. */
+    private static void requireNumbers(String column, List<String> classes) {
+        if (!classes.stream().allMatch(name -> name.matches("(?i)(label_)?[-+]?[0-9.]+"))) {
+            throw RunException.input(
+                    "Cannot infer which class of column '%s' marks a good completion: its classes are %s (replace the"
+                            + " column with true and false; if it rates nothing, leave it out of task.columns)",
+                    column, String.join(", ", classes));
+        }
     }
 
     @Override
