@@ -56,6 +56,12 @@ public record Dpo(
     }
 
     @Override
+    public PairLoss pairLoss(PairSide chosen, PairSide rejected) {
+        return pairLoss(chosen, rejected, 1);
+    }
+
+    /** The label does not weight the likelihood term, as in UPO. */
+    @Override
     public PairLoss pairLoss(PairSide chosen, PairSide rejected, double label) {
         double margin = reward(chosen) - reward(rejected);
         double slope = beta * Logistic.slope(margin, label);

@@ -32,7 +32,7 @@ public record Ipo(
     }
 
     @Override
-    public PairLoss pairLoss(PairSide chosen, PairSide rejected, double label) {
+    public PairLoss pairLoss(PairSide chosen, PairSide rejected) {
         double distance = reward(chosen) - reward(rejected) - 1 / (2 * beta);
         return new PairLoss(distance * distance, 2 * distance / chosen.tokens(), -2 * distance / rejected.tokens());
     }

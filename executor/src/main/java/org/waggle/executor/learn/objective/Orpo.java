@@ -37,7 +37,7 @@ public record Orpo(
     }
 
     @Override
-    public PairLoss pairLoss(PairSide chosen, PairSide rejected, double label) {
+    public PairLoss pairLoss(PairSide chosen, PairSide rejected) {
         double margin = logOdds(chosen) - logOdds(rejected);
         double slope = -oddsWeight * Logistic.sigmoid(-margin);
         return new PairLoss(

@@ -24,12 +24,25 @@ public interface PairObjective extends Objective {
      */
     record PairLoss(double loss, double chosenSlope, double rejectedSlope) {}
 
+    /** Returns the loss L of one pair whose chosen sequence is certainly the better one. */
+    PairLoss pairLoss(PairSide chosen, PairSide rejected);
+
     /**
-     * Returns the loss of one pair.
+     * Returns the loss of one pair: label × L(chosen, rejected) + (1 - label) × L(rejected, chosen).
      *
      * @param label probability that the chosen sequence is the better one; 1 for a hard label
      */
-    PairLoss pairLoss(PairSide chosen, PairSide rejected, double label);
+    default PairLoss pairLoss(PairSide chosen, PairSide rejected, double label) {
+        PairLoss stated = pairLoss(chosen, rejected);
+        if (label == 1) {
+            return stated;
+        }
+        PairLoss swapped = pairLoss(/* chosen= */ rejected, /* rejected= */ chosen);
+        return new PairLoss(
+                label * stated.loss() + (1 - label) * swapped.loss(),
+                label * stated.chosenSlope() + (1 - label) * swapped.rejectedSlope(),
+                label * stated.rejectedSlope() + (1 - label) * swapped.chosenSlope());
+    }
 
     /** Returns a sequence's implicit reward. */
     double reward(PairSide side);

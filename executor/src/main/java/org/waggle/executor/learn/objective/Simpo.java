@@ -31,7 +31,7 @@ public record Simpo(
     }
 
     @Override
-    public PairLoss pairLoss(PairSide chosen, PairSide rejected, double label) {
+    public PairLoss pairLoss(PairSide chosen, PairSide rejected) {
         double lead = reward(chosen) - reward(rejected) - margin;
         double slope = -beta * Logistic.sigmoid(-lead);
         return new PairLoss(Logistic.loss(lead), slope / chosen.tokens(), -slope / rejected.tokens());

@@ -26,7 +26,7 @@ public record Slic(
     }
 
     @Override
-    public PairLoss pairLoss(PairSide chosen, PairSide rejected, double label) {
+    public PairLoss pairLoss(PairSide chosen, PairSide rejected) {
         double missing = 1 - (reward(chosen) - reward(rejected));
         return missing > 0 ? new PairLoss(missing, -beta, beta) : new PairLoss(0, 0, 0);
     }

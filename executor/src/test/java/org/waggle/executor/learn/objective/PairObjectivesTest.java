@@ -75,6 +75,14 @@ class PairObjectivesTest {
     }
 
     @Test
+    void aSoftLabelMixesTheLossesOfBothOrders() {
+        // The margins 2 and -2 lose 0.8 and 1.2, with opposite slopes.
+        assertPair(loss(new Hinge(0.1), 0.2), 0.2 * 0.8 + 0.8 * 1.2, 0.06, -0.06);
+        // The margins 1 and -1 miss the aim 2 by 1 and 3.
+        assertPair(loss(new Ipo(0.25), 0.2), 0.2 * 1 + 0.8 * 9, -0.2 + 0.8 * 3, 0.2 - 0.8 * 3);
+    }
+
+    @Test
     void ipoAimsAtAMargin() {
         // Mean gains 0.5 and -0.5, aim 1 / (2 × 0.25) = 2: (1 - 2)², slopes 2 × -1 / 2 tokens.
         assertPair(loss(new Ipo(0.25), 1), 1, -1, 1);

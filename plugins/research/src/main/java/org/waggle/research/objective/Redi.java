@@ -35,7 +35,7 @@ public record Redi(
     }
 
     @Override
-    public PairLoss pairLoss(PairSide chosen, PairSide rejected, double label) {
+    public PairLoss pairLoss(PairSide chosen, PairSide rejected) {
         double push = rejected.meanLogp() > floor ? alpha : 0;
         double loss = alpha * Math.max(rejected.meanLogp(), floor) - chosen.meanLogp();
         return new PairLoss(loss, -1.0 / chosen.tokens(), push / rejected.tokens());
