@@ -11,13 +11,15 @@ NAMES = ("pid", "hang", "flood", "reject", "table", "outage", "ignore", "search"
 TOOLS = [{"name": name, "inputSchema": {"type": "object"}} for name in NAMES]
 
 
-def call(tool):
+def call(tool, arguments):
     if tool == "hang":
         time.sleep(600)
     if tool == "reject":
         return {"error": {"code": -32602, "message": "bad arguments"}}
     if tool == "outage":
         return {"error": {"code": -32603, "message": "database is down"}}
+    if "say" in arguments:
+        return {"result": {"content": [{"type": "text", "text": arguments["say"]}]}}
     if tool == "search":
         text = f"404 for /find?{urlencode({'a': os.environ['SEARCH_KEY'], 'b': sys.argv[-1]})}"
         return {"result": {"content": [{"type": "text", "text": text}], "isError": True}}
@@ -42,7 +44,7 @@ def respond(method, params):
     if method == "initialize":
         info = {"name": "bare", "version": "1"}
         return {"result": {"protocolVersion": params["protocolVersion"], "capabilities": {"tools": {}}, "serverInfo": info}}
-    return page(params.get("cursor")) if method == "tools/list" else call(params["name"])
+    return page(params.get("cursor")) if method == "tools/list" else call(params["name"], params.get("arguments") or {})
 
 
 print("Starting up", flush=True)

@@ -24,6 +24,13 @@ public final class Secrets {
      */
     private static final int SHORTEST_VALUE = 5;
 
+    /** A shorter value, such as the password postgres, may be data in an ordinary result. */
+    private static final int SHORTEST_KEY = 16;
+
+    /** How a result begins if a tool has caught its own exception, as in the Python worker's {@code tools.py}. */
+    private static final Pattern ERROR = Pattern.compile(
+            "(?i).{0,40}(error|exception|fail|traceback)(?!\\w*\\W?\\s*[:=]\\s*(null|none|false)\\s*[,})])");
+
     private static final Pattern NAME =
             Pattern.compile("(?i)(?:.*[-_])?headers|.*(?:authorization|token|password|secret|credentials|key)");
 
@@ -88,6 +95,20 @@ public final class Secrets {
             redacted = setting.matcher(redacted).replaceAll("$1" + MASK);
         }
         return redacted;
+    }
+
+    /**
+     * Masks a result of a tool or an environment that is not marked as an error.
+     *
+     * @param secrets are masked if it begins like an error
+     * @param keys the values that are named like secrets, of which it loses the long ones in any case
+     */
+    public static String maskResult(String text, Collection<String> secrets, Collection<String> keys) {
+        Stream<String> ofError = ERROR.matcher(text).lookingAt() ? secrets.stream() : Stream.empty();
+        return mask(
+                text,
+                Stream.concat(ofError, keys.stream().filter(key -> key.length() >= SHORTEST_KEY))
+                        .toList());
     }
 
     /**

@@ -74,6 +74,14 @@ public final class UserEnvironment {
                 .toList();
     }
 
+    /** Returns the values of the variables that are named like a secret. */
+    public List<String> keys() {
+        return variables().entrySet().stream()
+                .filter(variable -> Secrets.isSecretName(variable.getKey()))
+                .map(Map.Entry::getValue)
+                .toList();
+    }
+
     /** Returns whether the working folder is no longer the JVM's. */
     public boolean hasLeftJvmFolder() {
         return !folder.equals(new File("").getAbsoluteFile());

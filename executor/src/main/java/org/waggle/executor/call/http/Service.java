@@ -14,6 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -147,17 +149,39 @@ public record Service(String url, Map<String, String> headers, int timeoutSecond
 
     /** Masks the header values, query values and environment variables of the request in a text from the server. */
     public String redact(String text) {
-        List<String> secrets = new ArrayList<>();
-        headers.values().forEach(value -> secrets.add(value.strip().replaceFirst("^[A-Za-z]+ +", "")));
+        return Secrets.mask(text, values(name -> true));
+    }
+
+    /** As {@link #redact}, for a result whose data {@link Secrets#maskResult must stay}. */
+    public String redactResult(String text) {
+        return Secrets.maskResult(text, values(name -> true), values(Secrets::isSecretName));
+    }
+
+    /** Returns the values of the request's headers, query parameters and variables whose names pass a test. */
+    private List<String> values(Predicate<String> isWanted) {
+        List<Map.Entry<String, String>> named = new ArrayList<>();
+        headers.forEach((name, value) -> named.add(Map.entry(
+                name,
+                VARIABLE.matcher(value)
+                        .replaceAll(found -> Matcher.quoteReplacement(variable(found)))
+                        .strip()
+                        .replaceFirst("^[A-Za-z]+ +", ""))));
         parse(expandedUrl())
                 .filter(uri -> uri.getQuery() != null)
                 .ifPresent(uri -> Stream.of((uri.getRawQuery() + "&" + uri.getQuery()).split("&"))
-                        .forEach(parameter -> secrets.add(parameter.substring(parameter.indexOf('=') + 1))));
+                        .map(parameter -> parameter.split("=", 2))
+                        .forEach(parts -> named.add(Map.entry(parts[0], parts[parts.length - 1]))));
         VARIABLE.matcher(url + headers.values())
                 .results()
-                .forEach(variable ->
-                        secrets.add(UserEnvironment.current().variables().getOrDefault(variable.group(1), "")));
-        return Secrets.mask(text, secrets);
+                .forEach(found -> named.add(Map.entry(found.group(1), variable(found))));
+        return named.stream()
+                .filter(value -> isWanted.test(value.getKey()))
+                .map(Map.Entry::getValue)
+                .toList();
+    }
+
+    private static String variable(MatchResult found) {
+        return UserEnvironment.current().variables().getOrDefault(found.group(1), "");
     }
 
     private RetryingRequest attempts() {

@@ -279,6 +279,7 @@ class PythonEnvironmentTest {
     void aRowSelectsAGymEnvironmentWithFourOrFiveResults() throws IOException {
         Environment environment =
                 bound(new GymEnvironment(file("""
+            import os; os.environ["GAME_KEY"] = "0123456789ABCDEF"
             class New:
                 def reset(self, *, seed=None, options=None): return f"{seed >= 0} {options['start'] + 1}", {}
                 def step(self, action): return action.upper(), 2, False, True, {}
@@ -298,6 +299,8 @@ class PythonEnvironmentTest {
                 .isEqualTo("{\"messages\":[{\"role\":\"user\",\"content\":\"Play\\n\\nTrue 2\"}]}");
         assertThat(modern.step(new Action("<think>x</think> go\n")))
                 .isEqualTo(new Outcome(List.of(Observation.user("GO")), Map.of("reward", 2.0), false, true));
+        assertThat(modern.step(new Action("use 0123456789abcdef")).observations())
+                .containsExactly(Observation.user("USE ***"));
         assertThat(old.step(new Action("b")))
                 .isEqualTo(new Outcome(List.of(Observation.user("b")), Map.of("reward", 3.0), true, false));
         assertThatThrownBy(() -> environment.open(routed("other"), GROUP, 0))

@@ -16,6 +16,9 @@ sealed interface Connection extends AutoCloseable permits HttpConnection, StdioC
     /** Masks the secrets that the server was given in a text from it. */
     String redact(String text);
 
+    /** As {@link #redact}, for a result that is not marked as an error. */
+    String redactResult(String text);
+
     /** Describes a failure of the transport, without secrets. */
     String describe(Throwable failure);
 

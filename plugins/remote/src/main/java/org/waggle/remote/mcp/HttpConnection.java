@@ -68,6 +68,11 @@ final class HttpConnection implements Connection {
     }
 
     @Override
+    public String redactResult(String text) {
+        return service.redactResult(text);
+    }
+
+    @Override
     public String describe(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof McpHttpClientTransportAuthorizationException refused) {

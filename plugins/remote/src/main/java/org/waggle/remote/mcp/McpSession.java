@@ -110,7 +110,9 @@ final class McpSession implements AutoCloseable {
         Mono<ToolResult> result = transport
                 .cancelledOnTimeout(request, client.callTool(request).timeout(timeout))
                 .map(ToolResult::of)
-                .map(returned -> returned.isError() ? observed(action, returned.text()) : returned)
+                .map(returned -> returned.isError()
+                        ? observed(action, returned.text())
+                        : new ToolResult(connection.redactResult(returned.text()), false))
                 .onErrorResume(McpError.class, error -> rejected(action, error));
         return Background.await(bounded(action, result));
     }

@@ -46,6 +46,7 @@ final class ServerProcess implements AutoCloseable {
 
     private final Process process;
     private final List<String> secrets;
+    private final List<String> keys;
     private final Writer input;
     private final CompletableFuture<String> lost = new CompletableFuture<>();
     private final AtomicReference<String> errors = new AtomicReference<>("");
@@ -59,6 +60,8 @@ final class ServerProcess implements AutoCloseable {
     /** Starts the process, and passes each line of its output to {@code lines} on another thread. */
     ServerProcess(List<String> command, Consumer<String> lines) {
         secrets = Stream.concat(CommandSecrets.of(command).stream(), UserEnvironment.current().secrets().stream())
+                .toList();
+        keys = Stream.concat(CommandSecrets.of(command).stream(), UserEnvironment.current().keys().stream())
                 .toList();
         process = start(command);
         input = process.outputWriter(UTF_8);
@@ -108,6 +111,11 @@ final class ServerProcess implements AutoCloseable {
     /** Masks the secrets among the process's arguments and variables in a text that it wrote. */
     String redact(String text) {
         return Secrets.mask(text, secrets);
+    }
+
+    /** As {@link #redact}, for a result that is not marked as an error. */
+    String redactResult(String text) {
+        return Secrets.maskResult(text, secrets, keys);
     }
 
     private String exitReason() {

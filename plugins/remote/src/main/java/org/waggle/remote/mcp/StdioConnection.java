@@ -90,6 +90,11 @@ final class StdioConnection implements Connection, McpClientTransport {
     }
 
     @Override
+    public String redactResult(String text) {
+        return process.redactResult(text);
+    }
+
+    @Override
     public String describe(Throwable failure) {
         return "%.400s".formatted(redact(OneLine.ofRoot(failure)));
     }

@@ -46,7 +46,9 @@ record OpenEnvMessages(OpenEnv settings) {
             String task = task(result.at("/observation/metadata"), prompt);
             first = task.isEmpty() && tools.isEmpty() ? NO_FIELDS : task;
         }
-        return first.isEmpty() ? prompt : Chats.appended(prompt, "\n\n", first);
+        return first.isEmpty()
+                ? prompt
+                : Chats.appended(prompt, "\n\n", settings.service().redactResult(first));
     }
 
     /** Returns what metadata adds to a prompt. It may hold the solution, so only texts named like a task count. */
@@ -87,7 +89,7 @@ record OpenEnvMessages(OpenEnv settings) {
     Outcome outcome(JsonNode response) {
         JsonNode result = result("step", response);
         boolean done = result.path("done").asBoolean();
-        String text = text(result);
+        String text = settings.service().redactResult(text(result));
         List<Observation> observations = done && text.isEmpty() ? List.of() : List.of(Observation.user(text));
         return new Outcome(observations, rewards(result), done, false);
     }

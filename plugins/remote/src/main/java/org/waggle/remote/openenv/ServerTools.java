@@ -90,7 +90,7 @@ final class ServerTools extends ToolEpisode {
         JsonNode result = observation.has("result") ? observation.get("result") : observation.without("metadata");
         return result.path("is_error").asBoolean()
                 ? toolError(call, text(result))
-                : Observation.result(call.name(), text(result));
+                : Observation.result(call.name(), messages.settings().service().redactResult(text(result)));
     }
 
     private Observation toolError(ToolCall call, String message) {

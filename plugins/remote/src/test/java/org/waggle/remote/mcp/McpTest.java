@@ -145,13 +145,18 @@ class McpTest {
     }
 
     @Test
-    void aToolsErrorShowsNoSecretVariableOrArgument() {
+    void aToolShowsNoSecretVariableOrArgument() {
         Map<String, String> variables = new HashMap<>(System.getenv());
         variables.put("SEARCH_KEY", "honey+comb=");
+        variables.put("API_KEY", "0123456789abcdef");
         UserEnvironment.use(variables, "");
         try (Episode episode = open(stdio(PythonServer.command("bare_mcp_server.py", "--accesskey", "nectar"), 60))) {
             assertThat(call(episode, "search", "{}"))
                     .isEqualTo(Observation.error("search", "Error: 404 for /find?a=***&b=***"));
+            assertThat(call(episode, "search", "{\"say\": \"nectar at 0123456789abcdef\"}"))
+                    .isEqualTo(Observation.result("search", "nectar at ***"));
+            assertThat(call(episode, "search", "{\"say\": \"Failed with nectar\"}"))
+                    .isEqualTo(Observation.result("search", "Failed with ***"));
         } finally {
             UserEnvironment.use(System.getenv(), "");
         }

@@ -50,6 +50,20 @@ class OpenEnvMessagesTest {
     }
 
     @Test
+    void anObservationLosesAShortKeyOnlyIfItReadsLikeAnError() throws JsonProcessingException {
+        String response = "{\"data\": {\"observation\": {\"out\": \"%s hunter2\"}}}";
+
+        assertThat(reading("out")
+                        .outcome(Json.parse(response.formatted("Error:")))
+                        .observations())
+                .containsExactly(Observation.user("Error: ***"));
+        assertThat(reading("out")
+                        .outcome(Json.parse(response.formatted("Hello")))
+                        .observations())
+                .containsExactly(Observation.user("Hello hunter2"));
+    }
+
+    @Test
     void aWrongObservationFieldListsTheRightOnes() throws JsonProcessingException {
         JsonNode response = response("1");
 

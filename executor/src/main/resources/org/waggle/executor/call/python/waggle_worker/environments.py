@@ -11,7 +11,7 @@ from waggle_worker.columns import accepted
 from waggle_worker.errors import UsageError
 from waggle_worker.schemas import tool_schema
 from waggle_worker.threads import EpisodeThread
-from waggle_worker.tools import MAX_CHARACTERS, Tools, bounded, text_of
+from waggle_worker.tools import MAX_CHARACTERS, Tools, bounded, text_of, without_secrets
 
 
 class Trl:
@@ -82,7 +82,7 @@ class Gym:
         terminated, truncated = bool(result[2]), len(result) == 5 and bool(result[3])
         if result[0] is None and (terminated or truncated):
             return outcome([], {"reward": reward}, terminated, truncated)
-        message = {"role": "user", "name": "", "content": bounded(observed(result[0], "step")), "failed": False}
+        message = {"role": "user", "name": "", "content": bounded(without_secrets(observed(result[0], "step"))), "failed": False}
         return outcome([message], {"reward": reward}, terminated, truncated)
 
     def earned(self, returned: float) -> float:
@@ -139,7 +139,7 @@ class GameScores:
 def opening(schemas: list[Any], separator: str, text: str) -> dict[str, Any]:
     if len(text) > MAX_CHARACTERS:
         raise UsageError(f"reset returned {len(text):,} characters (must be at most {MAX_CHARACTERS:,}, to fit into a prompt)")
-    return {"tools": schemas, "separator": separator, "text": text}
+    return {"tools": schemas, "separator": separator, "text": without_secrets(text)}
 
 
 def outcome(

@@ -76,11 +76,16 @@ class Tools:
             text = str(value) if text is None else text
         except ValueError as unprintable:  # Python refuses to print huge integers.
             return self.observation(call, (None, unprintable))
-        shown = text if failure is not None else masked(text, is_error=bool(ERROR.match(text)))
+        shown = text if failure is not None else without_secrets(text)
         message = {"role": "tool", "name": call["name"], "content": bounded(shown), "failed": failure is not None}
         if isinstance(value, list) and shown == text:
             message["list"] = as_json(value) if len(text) <= MAX_CHARACTERS else ""
         return message
+
+
+def without_secrets(text: str) -> str:
+    """Returns what the policy may see of a text that a tool or an environment has returned."""
+    return masked(text, is_error=bool(ERROR.match(text)))
 
 
 def bounded(text: str) -> str:
