@@ -297,10 +297,8 @@ class PythonEnvironmentTest {
 
         assertThat(modern.opening().json())
                 .isEqualTo("{\"messages\":[{\"role\":\"user\",\"content\":\"Play\\n\\nTrue 2\"}]}");
-        assertThat(modern.step(new Action("<think>x</think> go\n")))
-                .isEqualTo(new Outcome(List.of(Observation.user("GO")), Map.of("reward", 2.0), false, true));
-        assertThat(modern.step(new Action("use 0123456789abcdef")).observations())
-                .containsExactly(Observation.user("USE ***"));
+        assertThat(modern.step(new Action("<think>x</think> go 0123456789abcdef\n")))
+                .isEqualTo(new Outcome(List.of(Observation.user("GO ***")), Map.of("reward", 2.0), false, true));
         assertThat(old.step(new Action("b")))
                 .isEqualTo(new Outcome(List.of(Observation.user("b")), Map.of("reward", 3.0), true, false));
         assertThatThrownBy(() -> environment.open(routed("other"), GROUP, 0))
