@@ -1,6 +1,6 @@
 # No full run of this recipe is on record, only a shortened one.
-# Nightly incremental training. Each run trains on the files added since the last one and is promoted if its held-out
-# score does not drop. A run takes a minute or two on 2 cores.
+# Nightly incremental training. Each run trains on the rows added since the last one, beside earlier ones, and is promoted
+# unless it is worse. A run takes a minute or two on 2 cores.
 #
 #   mkdir -p sums; for a in $(seq 0 99); do for b in $(seq 0 99); do echo "{\"q\": \"$a+$b=\", \"a\": $((a + b))}"; done; done \
 #       | shuf --random-source=README.md | split -l 2500 --additional-suffix=.jsonl - night-; mv night-aa.jsonl sums/

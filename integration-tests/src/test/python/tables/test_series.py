@@ -24,7 +24,7 @@ def night(lake: Lake, table: Table, rule: str, series: Path) -> dict:
         f"task={{type: dataset, path: {table.root}, held-out: {held_out}, columns: {{prompt: question, answer: answer}}}}",
         "rewards=exact-match",
         "evaluators={held-out: {type: pass-at-k, samples: 1, sampling: {max-tokens: 1}}}",
-        f"scheduled={{type: series, new-data: {RULES[rule]}, start: newest}}",
+        f"scheduled={{type: series, new-data: {RULES[rule]}, start: newest, replay: 0}}",
     ]
     lake.waggle(
         "scheduled", RECIPE, "--series", series, "--always-zero", "--master", "local[2]", *(f"--set={s}" for s in settings)
@@ -50,7 +50,7 @@ def test_a_series_reads_only_the_new_committed_rows(lake, kind, rule, tmp_path):
     assert [outcome["rows"] for outcome in (first, idle, second)] == [4, 0, 3]
 
 
-def test_a_series_of_files_warns_when_the_table_has_rewritten_them(lake, tmp_path):
+def test_rewritten_files_have_no_new_rows(lake, tmp_path):
     table = lake.table("iceberg", "rewritten")
     table.append(range(1, 5))
     night(lake, table, "modified", tmp_path / "series")
@@ -58,4 +58,4 @@ def test_a_series_of_files_warns_when_the_table_has_rewritten_them(lake, tmp_pat
 
     outcome = night(lake, table, "modified", tmp_path / "series")
 
-    assert "rewritten-table-files" in [warning["name"] for warning in outcome["warnings"]]
+    assert outcome["verdict"] == "nothing-to-do"

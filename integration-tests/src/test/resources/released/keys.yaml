@@ -917,6 +917,7 @@ scheduled.series.max-minutes: always
 scheduled.series.metric: always
 scheduled.series.min-problems: always
 scheduled.series.new-data: always
+scheduled.series.replay: 0
 scheduled.series.start: always
 scheduled.series.tolerance: always
 selector.above-threshold.graders: []

@@ -130,12 +130,29 @@ class ReleasedRunsIT {
 
         succeed("scheduled", recipe, "--series", series.toString(), "--always-zero");
 
-        assertThat(json(series.resolve("outcome.json")).at("/skipped/partitions"))
-                .hasToString("[]");
+        assertThat(json(series.resolve("outcome.json")).path("new_rows").asInt())
+                .isEqualTo(50);
         RunFiles second = new RunFiles(series.resolve("runs/000002"));
         assertEndsAs(series.resolveSibling("continued"), second, lastWeights(first));
         assertAuditAndReportSucceed(first);
         assertAuditAndReportSucceed(second);
+    }
+
+    /** Those releases skipped a partition that was rewritten. */
+    @ParameterizedTest
+    @MethodSource("series")
+    void aSeriesTakesTheNewRowsOfACompactedPartition(String name) throws IOException {
+        Path series = copyWithInputs(name);
+        Path read = folder.resolve("sums/day=1/rows.jsonl");
+        Files.writeString(
+                read.resolveSibling("compacted.jsonl"),
+                "{\"answer\": \"77\", \"prompt\": \"70+7=\"}\n" + Files.readString(read));
+        Files.delete(read);
+
+        succeed("scheduled", series.resolveSibling("series.yaml").toString(), "--series=" + series, "--always-zero");
+
+        assertThat(json(series.resolve("outcome.json")).path("new_rows").asInt())
+                .isEqualTo(51);
     }
 
     /** That release merged the adapter into its base. It has a run for each engine path, after step 2 of 4. */

@@ -9,9 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -103,13 +101,8 @@ class SeriesIT {
         Files.setLastModifiedTime(file, FileTime.from(FIRST_DAY.plusSeconds(86400L * day)));
     }
 
-    private List<String> sources(int number) throws IOException {
-        List<String> names = new ArrayList<>();
-        json(run(number).root().resolve("data/manifest.json"))
-                .path("sources")
-                .forEach(source -> names.add(
-                        Path.of(source.path("path").asText()).getFileName().toString()));
-        return names;
+    private int newRows(int number) throws IOException {
+        return json(run(number).root().resolve("outcome.json")).path("new_rows").asInt();
     }
 
     private static JsonNode json(Path file) throws IOException {
@@ -189,8 +182,7 @@ class SeriesIT {
         assertEnds(night(table), NOTHING, "nothing to do: no row was added since the beginning");
 
         arrive(2);
-        assertEnds(night(table), BETTER, "better: held-out/pass@1 of runs/000001 after step 7 is ");
-        assertThat(taken(1)).endsWith("day1.jsonl");
+        assertEnds(night(table), BETTER, "no worse: runs/000001 after step 7");
         JsonNode counts = json(run(1).root().resolve("data/manifest.json")).path("counts");
         assertThat(counts.path("TRAIN").asInt() + counts.path("HELD_OUT").asInt())
                 .isEqualTo(100);
@@ -199,25 +191,18 @@ class SeriesIT {
         arrive(4);
         arrive(5);
         arrive(0);
-        assertThat(night(table).out())
-                .contains("warning: Skipped rows that arrived after a run had read past their day: 100 (");
-        assertThat(taken(2)).endsWith("day4.jsonl");
+        night(table);
+        assertThat(newRows(2)).as("the late day 0, and days 2 to 4").isEqualTo(400);
 
-        Waggle.Outcome byTime = night(table[0], table[1], "--set", "scheduled.new-data.settle-minutes=1");
-        assertThat(byTime.err()).contains("scheduled.new-data");
-    }
-
-    private String taken(int number) throws IOException {
-        return json(run(number).root().resolve("data/watermark.json"))
-                .path("value")
-                .asText();
+        night(table[0], table[1], "--set", "scheduled.new-data={type: modified}");
+        assertThat(json(series().resolve("outcome.json")).path("run").asInt()).isEqualTo(3);
     }
 
     /** The model below the adapter is the reference in each of them. */
     @Test
     void anAdapterIsTrainedOnFromNightToNight() throws IOException {
         arrive(1);
-        assertEnds(night(), BETTER, "better: held-out/pass@1 of runs/000001 after step 7 is ");
+        assertEnds(night(), BETTER, "better: runs/000001 after step 7");
         Path whole = Files.move(run(1).checkpoint(7).resolve("policy"), folder.resolve("whole"));
         String[] adapted = {
             "--series",
@@ -248,11 +233,11 @@ class SeriesIT {
     void nightAfterNightTheNewDataAreTakenAndTheBetterModelStays() throws IOException {
         arrive(1);
         arrive(2);
-        assertEnds(night(), BETTER, "better: held-out/pass@1 of runs/000001 after step 7 is ");
-        assertThat(sources(1)).containsExactly("day1.jsonl", "day2.jsonl");
-        assertThat(series().resolve("outcome.json")).content().contains("the model is promoted");
+        assertEnds(night(), BETTER, "better: runs/000001 after step 7");
+        assertThat(newRows(1)).isEqualTo(200);
+        assertThat(series().resolve("outcome.json")).content().contains("it replaces the initial model");
 
-        assertEnds(night(), NOTHING, "nothing to do: no file was added since runs/000001");
+        assertEnds(night(), NOTHING, "nothing to do: no row was added since runs/000001");
         assertThat(run(2).root()).doesNotExist();
         assertOutcomeRepeats(1, "score");
 
@@ -261,16 +246,16 @@ class SeriesIT {
         assertThat(run(2).root().resolve("recipe.yaml")).doesNotExist();
 
         arrive(4);
-        assertEnds(night(HARMFUL), NO_BETTER, "no better: held-out/pass@1 of runs/000002 after step 7 is ");
-        assertThat(sources(2)).containsExactly("day3.jsonl", "day4.jsonl");
+        assertEnds(night(HARMFUL), NO_BETTER, "no better: runs/000002 after step 7");
+        assertThat(newRows(2)).isEqualTo(101);
         assertThat(promoted()).isEqualTo(1);
 
-        assertEnds(night(), NOTHING, "nothing to do: no file was added since runs/000002");
+        assertEnds(night(), NOTHING, "nothing to do: no row was added since runs/000002");
         assertOutcomeRepeats(2, "baseline");
 
         arrive(5);
-        assertEnds(night("--set", "scheduled.tolerance=1"), BETTER, "better: held-out/pass@1 of runs/000003");
-        assertThat(sources(3)).containsExactly("day3.jsonl", "day4.jsonl", "day5.jsonl");
+        assertEnds(night("--set", "scheduled.tolerance=1"), BETTER, "better: runs/000003");
+        assertThat(newRows(3)).isEqualTo(201);
         assertThat(promoted()).isEqualTo(3);
         assertThat(Files.readString(run(3).root().resolve("recipe.yaml")))
                 .contains("path: file:" + run(1).checkpoint(7) + "/policy");
@@ -304,13 +289,13 @@ class SeriesIT {
         Waggle.Outcome end = night();
 
         assertThat(end.code()).as(end.err()).isEqualTo(expected.code());
-        assertThat(sources(2)).containsExactly("day2.jsonl");
+        assertThat(newRows(2)).isEqualTo(100);
         assertThat(run(2).model(7)).isEqualTo(new RunFiles(undisturbed.resolve("runs/000002")).model(7));
         Files.delete(series().resolve("promoted.json"));
         night();
-        assertThat(sources(3)).contains("day3.jsonl").doesNotContain("day1.jsonl");
+        assertThat(newRows(3)).isEqualTo(end.code() == BETTER ? 100 : 200);
         assertThat(promoted()).isPositive();
-        assertEnds(night("--always-zero"), 0, "nothing to do: no file was added since runs/000003");
+        assertEnds(night("--always-zero"), 0, "nothing to do: no row was added since runs/000003");
     }
 
     @Test
@@ -327,7 +312,7 @@ class SeriesIT {
         Waggle.Outcome end = night();
 
         assertThat(end.code()).as(end.err()).isIn(BETTER, NO_BETTER);
-        assertThat(end.out()).contains("better: held-out/pass@1 of runs/000001 after step 4 is ");
+        assertThat(end.out()).contains(": runs/000001 after step 4");
         assertThat(json(series().resolve("outcome.json")).path("step").asInt()).isEqualTo(4);
         Waggle.Outcome audit = Waggle.run("audit", run(1).root().toString());
         assertThat(audit.code()).as(audit.out()).isZero();
@@ -358,7 +343,8 @@ class SeriesIT {
         assertThat(night("--set", "task.held-out=7").out()).contains("93 to train on, 7 held out");
 
         arrive(2);
-        assertThat(night("--set", "task.held-out=7").out()).contains("100 to train on, 7 held out");
+        assertThat(night("--set", "task.held-out=7").out())
+                .contains("to train on, 7 held out", "on 100 new rows and 100 earlier ones");
     }
 
     @Test

@@ -7,7 +7,10 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.spark.sql.Encoders;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -17,7 +20,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @ExtendWith(SharedSpark.class)
 class SeriesOutcomeIT {
-    /** Rows 5 and 6 come from a wrong clock. No answer fits into one token, so every model scores 0. */
+    /**
+     * Rows 5 and 6 come from a wrong clock, and those from 45 have no date. No answer fits into one token, so every
+     * model scores 0.
+     */
     private static final String RECIPE = """
             models: {policy: {type: random-llama, alphabet: "0123456789+=", hidden-size: 32, intermediate-size: 64}}
             task:
@@ -25,7 +31,7 @@ class SeriesOutcomeIT {
               held-out: 0.3
               sql: >
                 SELECT concat(id, '+100=') AS question, string(id + 100) AS answer,
-                make_timestamp(if(id IN (5, 6), 2962, 2025), 1, 1, 10, int(id), 0) AS created FROM %s
+                make_timestamp(if(id IN (5, 6), 2962, 2025), 1, 1, 10, if(id < 45, int(id), null), 0) AS created FROM %s
             rewards: exact-match
             evaluators: {held-out: {type: pass-at-k, samples: 1, sampling: {max-tokens: 1}}}
             scheduled: {type: series, new-data: {type: column, name: created}}
@@ -51,44 +57,91 @@ class SeriesOutcomeIT {
 
     @Test
     @Tag("slice")
-    void futureRowsDoNotStallASeriesAndItsOutcomeReportsThemAndTies() throws IOException {
-        night(0, "range(12)");
+    void lateUndatedAndMisdatedRowsAreTrainedOnAndARuinedModelIsNotPromoted() throws IOException {
+        night(0, "range(40)");
         // An earlier release left this when it was killed in a start.
         Files.createDirectories(folder.resolve("series/runs/000002/data/part"));
-        JsonNode second = night(0, "range(24)");
-        JsonNode idle = night(99, "(SELECT id FROM range(24) UNION ALL SELECT 3)");
+        String more = "(SELECT id FROM range(50) UNION ALL SELECT 3)";
+        JsonNode ruined = night(10, more, "--set=phases.sft.optimizer.learning-rate=5");
 
-        JsonNode counts = json("runs/000002/data/manifest.json").path("counts");
-        // Of the 22 rows that are not in the future, the newest waits for a newer one.
-        assertThat(counts.path("TRAIN").asInt() + counts.path("HELD_OUT").asInt())
-                .isEqualTo(21
-                        - json("runs/000001/data/manifest.json")
-                                .at("/counts/TRAIN")
-                                .asInt());
-        assertThat(second.path("verdict").asText()).isEqualTo("better");
-        assertThat(second.path("tie").asBoolean()).isTrue();
-        assertThat(second.path("text").asText()).contains("that is a tie");
-        assertThat(second.at("/skipped/future_rows").asInt()).isEqualTo(2);
-        assertThat(second.path("warnings").findValuesAsText("name")).contains("future-dated-data");
-        assertThat(json("runs/000002/outcome.json")).isEqualTo(second);
-        assertThat(folder.resolve("series/runs/000002/warnings.jsonl"))
-                .content()
-                .contains("future-dated-data");
-        assertThat(idle.path("text").asText())
-                .endsWith("since runs/000002, apart from skipped data (late rows: 1, future-dated rows: 2)");
-        assertThat(idle.path("warnings").findValuesAsText("name")).containsExactly("late-rows", "future-dated-data");
+        // Row 6 has waited, row 3 is a late repeat, and rows 45 to 49 have no date.
+        assertThat(ruined.path("new_rows").asInt()).isEqualTo(12);
+        assertThat(ruined.path("replayed_rows").asInt()).isEqualTo(12);
+        assertThat(ruined.path("score").asDouble())
+                .isZero()
+                .isEqualTo(ruined.path("baseline").asDouble());
+        assertThat(ruined.path("text").asText())
+                .containsPattern("^no better: .*; loss .* earlier data [^,]*\\(worse\\).*; runs/000001 stays$");
+        assertThat(json("runs/000002/outcome.json")).isEqualTo(ruined);
+        assertThat(json("promoted.json").path("run").asInt()).isEqualTo(1);
+        assertThat(night(99, more).path("text").asText()).contains("no row was added since runs/000002");
+    }
+
+    @Test
+    void earlierRowsComeFromTheTableAsItIsNow() throws IOException {
+        night(0, "range(10, 40)");
+        night(0, "range(25, 60)", "--set=scheduled.new-data={type: modified}");
+
+        List<String> before = prompts("000001/data/held-out-*");
+        List<String> trained = prompts("000002/data/train-*");
+        List<String> kept = IntStream.range(25, 40).mapToObj(id -> id + "+100=").toList();
+        assertThat(prompts("000002/data/*.parquet"))
+                .containsExactlyInAnyOrderElementsOf(
+                        IntStream.range(25, 60).mapToObj(id -> id + "+100=").toList());
+        assertThat(prompts("000002/data/set-earlier data"))
+                .isNotEmpty()
+                .containsExactlyInAnyOrderElementsOf(
+                        before.stream().filter(kept::contains).toList());
+        assertThat(trained).containsAnyElementsOf(kept).doesNotContainAnyElementsOf(before);
+    }
+
+    @Test
+    void aCountReplacesItsHeldOutRowsOnlyOnceTheyAreDeleted() throws IOException {
+        String[] counted = {"--set=task.held-out=5", "--set=scheduled={type: series, start: newest}", "--always-zero"};
+        night(0, "range(10, 25)", counted);
+        night(0, "range(10, 30)", counted);
+        night(0, "range(30, 45)", counted);
+
+        assertThat(prompts("000002/data/held-out-*")).hasSize(5).isEqualTo(prompts("000001/data/held-out-*"));
+        assertThat(prompts("000002/data/train-*")).doesNotContainAnyElementsOf(prompts("000001/data/held-out-*"));
+        assertThat(prompts("000003/data/held-out-*")).hasSize(5);
+    }
+
+    @Test
+    void markedRowsAndTheirQuestionsAreNeverTrainedOn() throws IOException {
+        String task = "--set=task={type: table, sql: \"SELECT concat(id %% 100, '+100=') question, string(id) answer,"
+                + " if(id %% 100 < 10 OR id > 100, 'train', 'test') split FROM range(%d) WHERE id < 30 OR id > 105\"}";
+        String series = "--set=scheduled={type: series, start: newest, replay: 0}";
+        night(0, "", task.formatted(20), series, "--always-zero");
+        assertThat(night(99, "", task.formatted(30), series).path("text").asText())
+                .contains("fewer than 1 problems");
+
+        night(0, "", task.formatted(130), series, "--always-zero", "--allow-warnings=prompts-also-held-out");
+
+        assertThat(prompts("000002/data/train-*")).containsExactlyInAnyOrder("6+100=", "7+100=", "8+100=", "9+100=");
+    }
+
+    @Test
+    void aSeriesWithoutRewardsIsJudgedByItsLoss() throws IOException {
+        JsonNode outcome = night(0, "range(40)", "--set=rewards={}", "--set=evaluators={}", "--set=scheduled=series");
+
+        assertThat(outcome.path("metric").asText()).isEqualTo("loss");
+        assertThat(outcome.path("score").asDouble())
+                .isLessThan(outcome.path("baseline").asDouble());
+    }
+
+    private List<String> prompts(String files) {
+        return SharedSpark.session()
+                .read()
+                .parquet(folder + "/series/runs/" + files)
+                .select("prompt")
+                .as(Encoders.STRING())
+                .collectAsList();
     }
 
     @Test
     void aFailureReplacesTheOutcomeOfTheNightBefore() throws IOException {
-        JsonNode strict = night(2, "range(12)", "--strict");
-        assertThat(strict.path("verdict").asText()).isEqualTo("failed");
-        assertThat(strict.at("/skipped/future_rows").asInt()).isEqualTo(2);
-        assertThat(strict.path("warnings").findValuesAsText("name")).containsExactly("future-dated-data");
-        assertThat(folder.resolve("series/runs/000001")).doesNotExist();
-
-        assertThat(night(0, "range(12)").path("verdict").asText()).isEqualTo("better");
-        night(99, "range(12)", "--strict", "--allow-warnings", "future-dated-data");
+        night(0, "range(12)");
 
         assertThat(night(2, "dropped_table").path("text").asText())
                 .startsWith("failed: ")

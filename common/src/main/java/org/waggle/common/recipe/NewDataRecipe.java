@@ -5,10 +5,20 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Component;
 
-/** Selects the data that is new since an earlier run of a series. */
+/** Tells which data may still be written to, and so wait for a later run of a series. */
 public sealed interface NewDataRecipe extends Component {
-    /** Selects files by modification time. */
-    @Doc("Reads files that no earlier run has consumed. A modified or renamed file is read again in full.")
+    /** Returns the column that says when a row arrived; empty if there is none. */
+    default String name() {
+        return "";
+    }
+
+    /** Returns whether the rows with that column's largest value wait. */
+    default boolean leaveNewest() {
+        return false;
+    }
+
+    /** Lets young files wait. */
+    @Doc("Leaves files that were just modified. The rows of a table are complete once they are committed.")
     record Modified(
             @Default("5")
             @Doc("Minimum file age in minutes. Younger files may be incomplete and are left for the next run.")
@@ -19,13 +29,12 @@ public sealed interface NewDataRecipe extends Component {
         }
     }
 
-    /** Selects files by partition folder. */
-    @Doc("Reads partitions, such as date=2026-01-31, that no earlier run has consumed. Values sort as strings.")
+    /** Lets the newest partition folder wait. */
+    @Doc("Leaves the newest partition, such as date=2026-01-31. The values of folders sort as strings.")
     record Partition(
             @Doc("Partition column, such as date.") String name,
 
-            @Default("true")
-            @Doc("Whether to skip the newest partition, which may be incomplete, until a newer one exists.")
+            @Default("true") @Doc("Whether to leave the newest partition, which may be incomplete, for a later run.")
             boolean leaveNewest)
             implements NewDataRecipe {
         public Partition {
@@ -33,13 +42,12 @@ public sealed interface NewDataRecipe extends Component {
         }
     }
 
-    @Doc("Reads table rows whose watermark column exceeds the last value consumed. Rows where it is null are"
-            + " never read.")
+    @Doc("Leaves the rows of a table that have the largest value in a column.")
     record Column(
-            @Doc("Watermark column, such as created_at.") String name,
+            @Doc("The column, such as created_at.") String name,
 
             @Default("true")
-            @Doc("Whether to skip rows with the newest value, which may be incomplete, until a newer value exists.")
+            @Doc("Whether to leave the rows with the newest value, which may be incomplete, for a later run.")
             boolean leaveNewest)
             implements NewDataRecipe {
         public Column {

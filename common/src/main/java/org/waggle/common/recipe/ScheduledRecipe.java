@@ -18,11 +18,16 @@ public sealed interface ScheduledRecipe extends Component {
     @Doc("A single run, started with waggle train.")
     record None() implements ScheduledRecipe {}
 
-    @Doc("Recurring runs, started with waggle scheduled. Each continues from an earlier run's model on the data"
-            + " added since.")
+    @Doc("Recurring runs, started with waggle scheduled. Each continues from an earlier run's model on the rows"
+            + " that it has not seen, and on some that it has.")
     record Series(
-            @Default("modified") @Doc("How new data is detected.")
+            @Default("modified") @Doc("Which data may be incomplete, and wait for a later run.")
             NewDataRecipe newData,
+
+            @Default("0.5")
+            @Doc(
+                    "Share of a run's rows that are drawn from those of earlier runs, so that the model keeps them; in [0, 1).")
+            double replay,
 
             @Default("1") @Doc("Minimum number of new training examples needed to start a run, >= 1.")
             int minProblems,
@@ -32,12 +37,11 @@ public sealed interface ScheduledRecipe extends Component {
             StartRecipe start,
 
             @Auto(Choice.BEST)
-            @Doc("EVALUATOR/METRIC that decides promotion, such as held-out/pass@1. Higher is better.")
+            @Doc(
+                    "EVALUATOR/METRIC that decides promotion beside the validation loss, such as held-out/pass@1. Higher is better. If empty, it is the first evaluator's first metric, if there is one.")
             String metric,
 
-            @Default("0")
-            @Doc("Largest drop in the metric that still allows promotion, relative to the promoted model on the same"
-                    + " examples.")
+            @Default("0") @Doc("A drop in the metric up to this size never prevents promotion.")
             double tolerance,
 
             @Default("0")
@@ -50,6 +54,7 @@ public sealed interface ScheduledRecipe extends Component {
             int keepRuns)
             implements ScheduledRecipe {
         public Series {
+            Check.that(replay >= 0 && replay < 1, "replay", replay, "must be in [0, 1)");
             Check.that(minProblems >= 1, "min-problems", minProblems, "must be >= 1");
             Check.nonNegative("tolerance", tolerance);
             Check.that(maxMinutes >= 0, "max-minutes", maxMinutes, "must be >= 0");
@@ -58,6 +63,12 @@ public sealed interface ScheduledRecipe extends Component {
 
         @Override
         public List<String> contradictions(Recipe recipe) {
+            if (metric.isEmpty()) {
+                return recipe.measured().isEmpty()
+                        ? List.of(Conflict.invalid(
+                                "scheduled", "series (needs an evaluator or a validation loss to compare models by)"))
+                        : List.of();
+            }
             return recipe.evaluatorMetrics().contains(metric)
                     ? List.of()
                     : List.of(Conflict.invalid(

@@ -8,11 +8,6 @@ final class KindSets {
     static final Set<WarningKind> FAULTS = EnumSet.of(
             WarningKind.TABLE_READ_AS_FILES,
             WarningKind.TABLE_VERSION_GUESSED,
-            WarningKind.LATE_ROWS,
-            WarningKind.UNDATED_ROWS,
-            WarningKind.FUTURE_DATED_DATA,
-            WarningKind.REWRITTEN_PARTITIONS,
-            WarningKind.REWRITTEN_TABLE_FILES,
             WarningKind.NO_UPDATE,
             WarningKind.VLLM_UNAVAILABLE,
             WarningKind.DAMAGED_CHECKPOINT,

@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
             "4:missing or exhausted resource: memory, disk or native library",
             "5:the run folder is locked by another driver",
             "6:training state was lost repeatedly with executors; resume with train --resume RUN",
-            "10:scheduled: no better than the promoted model, which is kept",
+            "10:scheduled: the model was not promoted",
             "70:internal failure in Waggle or Spark",
             "99:scheduled: nothing to do",
             "130, 143:stopped by Ctrl-C or SIGTERM; resume with train --resume RUN"

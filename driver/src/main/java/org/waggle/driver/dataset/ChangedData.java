@@ -14,6 +14,7 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.util.LongAccumulator;
 import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.checkpoint.SeriesFolder;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Split;
 import org.waggle.common.failure.FailureKind;
@@ -26,7 +27,6 @@ import org.waggle.common.warning.Log;
 import org.waggle.common.warning.Warning;
 import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.dataset.format.Fingerprint;
-import org.waggle.driver.dataset.incremental.Watermark;
 import org.waggle.driver.dataset.scan.ScanProgress;
 import org.waggle.driver.dataset.snapshot.SnapshotManifest;
 import org.waggle.driver.dataset.snapshot.SnapshotMigration;
@@ -132,7 +132,7 @@ public record ChangedData(JavaSparkContext spark, RunFolder run, Log log) {
     private boolean mayDiffer(RowTask task, Path stored) {
         Optional<SnapshotManifest> manifest = SnapshotManifest.read(storage(), stored);
         // A run of a series has only the rows that were new, and later ones belong to the next run.
-        if (manifest.isEmpty() || Watermark.of(storage(), stored).isPresent()) {
+        if (manifest.isEmpty() || (stored.equals(run.data()) && SeriesFolder.isOfSeries(storage(), run))) {
             return false;
         }
         List<DataOrigin> origins = origins(task);

@@ -29,6 +29,7 @@ import org.waggle.driver.dataset.snapshot.DataCounts;
 import org.waggle.driver.dataset.snapshot.DropWarnings;
 import org.waggle.driver.dataset.snapshot.RowSample;
 import org.waggle.driver.dataset.snapshot.SampleSnapshot;
+import org.waggle.driver.dataset.snapshot.SeriesSnapshot;
 import org.waggle.driver.dataset.snapshot.Snapshot;
 import org.waggle.driver.dataset.snapshot.SnapshotManifest;
 import org.waggle.driver.dataset.snapshot.SnapshotTask;
@@ -271,7 +272,7 @@ public final class Datasets {
      * @param model the model whose tokenizer measures lengths
      * @param folder the snapshot folder, which is overwritten
      * @param log receives the progress, if this takes long
-     * @return the number of training problems, possibly 0
+     * @return the number of new training problems, possibly 0
      * @throws RunException if the data is unusable
      */
     public static long arrived(
@@ -280,9 +281,8 @@ public final class Datasets {
             throw new IllegalArgumentException("Invalid task: %s (must have rows)".formatted(recipe.task()));
         }
         Snapshot snapshot = new Snapshot(spark, dataset, model, RequiredColumns.of(recipe));
-        return amongSiblings(snapshot, log, (other, scratch) -> {}, own -> own.write(folder, increment))
-                .counts()
-                .getOrDefault(RowStatus.TRAIN, 0L);
+        return amongSiblings(
+                snapshot, log, (other, scratch) -> {}, own -> new SeriesSnapshot(own, increment).write(folder));
     }
 
     /** Returns whether the folder holds a complete snapshot. */

@@ -13,9 +13,7 @@ public enum StoredJson {
     /** A server's record of a run. */
     SUBMISSION("{'changed': 0, 'generation': 1, 'labels': {'owner': '', 'tags': [], 'priority': 0}}"),
     /** The outcome of a run of a series. */
-    OUTCOME("{'skipped': {'late_rows': 0, 'null_rows': 0, 'future_rows': 0, 'partitions': []}, 'warnings': []}"),
-    /** The mark of the data that a series has read. */
-    WATERMARK("{'consumed': [], 'counts': []}"),
+    OUTCOME("{'new_rows': 0, 'replayed_rows': 0, 'changes': [], 'warnings': []}"),
     /** The trials of a tuned run. */
     TRIALS("{'code_version': 0, 'lead': ''}"),
     /** A row of a preview. */
@@ -35,6 +33,7 @@ public enum StoredJson {
                     .properties()
                     .forEach(field -> fields.putIfAbsent(field.getKey(), field.getValue()));
             if (this == OUTCOME) {
+                fields.remove("skipped");
                 fields.putIfAbsent(
                         "tie", BooleanNode.valueOf(fields.path("score").equals(fields.path("baseline"))));
             }

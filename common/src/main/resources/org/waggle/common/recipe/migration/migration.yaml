@@ -41,6 +41,7 @@ old-values:
   reward.trl.messages: text
   reward.verdict.unfinished-reasoning: score
   sampler.self-evaluation-examples.min-tie-reward: -1e300
+  scheduled.series.replay: 0
   selector.above-threshold.graders: []
   selector.above-threshold.verifiers: []
   selector.best-of-group.graders: []

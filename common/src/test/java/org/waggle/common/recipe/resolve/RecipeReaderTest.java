@@ -107,6 +107,7 @@ class RecipeReaderTest {
         assertThat(series.read().scheduled())
                 .isEqualTo(new ScheduledRecipe.Series(
                         new NewDataRecipe.Partition("date", true),
+                        0.5,
                         100,
                         StartRecipe.NEWEST,
                         "held-out/pass@1",

@@ -42,13 +42,13 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "scheduled",
         description = {
-            "Trains the next run of a series on the data added since the last run.",
+            "Trains the next run of a series on the rows that it has not seen.",
             "Continues from the series' model, evaluates the result, and promotes it unless",
             "it has regressed. Run the same command again to resume an interrupted run."
         },
         footer = {
             "",
-            "Exit codes: 0 better, 10 no better, 99 nothing to do; others are failures.",
+            "Exit codes: 0 promoted, 10 not promoted, 99 nothing to do; others are failures.",
             "",
             "Example, for cron:",
             "  waggle scheduled recipes/nightly.yaml --series hdfs:///series/nightly"

@@ -1,79 +1,118 @@
 package org.waggle.driver.dataset.incremental;
 
-import static org.apache.spark.sql.functions.max;
-import static org.apache.spark.sql.functions.not;
-
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
-import java.util.TreeSet;
-import org.apache.spark.sql.Column;
-import org.apache.spark.sql.Dataset;
-import org.apache.spark.sql.Row;
+import java.util.function.BiFunction;
+import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.SparkSession;
-import org.apache.spark.sql.types.DataTypes;
-import org.waggle.common.failure.RunException;
-import org.waggle.common.recipe.NewDataRecipe;
-import org.waggle.common.recipe.migration.StoredWatermark;
-import org.waggle.common.warning.Warning;
+import org.waggle.common.recipe.ScheduledRecipe;
+import org.waggle.driver.dataset.reader.ReadFailure;
+import org.waggle.driver.dataset.reader.SmallBatches;
+import org.waggle.driver.dataset.source.DataOrigin;
+import org.waggle.driver.dataset.source.Source;
+import org.waggle.driver.spark.HadoopSettings;
 
 /**
- * Finds the table rows that earlier runs have not consumed, by comparing one column in Spark's sort order for its type.
+ * Finds the rows that a series has not seen: those of which the data have more copies than any earlier run found.
  *
- * @param now rows dated later are left for a later run, since a watermark beyond it would hide the rows to come
+ * @param scratch a folder for counts, which the result reads until the caller deletes it
+ * @param migration counts what a run with a {@link Watermark} has seen of some data
  */
-record NewRows(NewDataRecipe.Column rule, Instant now) {
-    /** The new rows, if any, the watermark that marks them as consumed, and the rows that were passed over. */
-    record Taken(Optional<Dataset<Row>> rows, Watermark watermark, Skipped skipped, List<Warning> warnings) {}
+public record NewRows(
+        SparkSession spark,
+        ScheduledRecipe.Series settings,
+        RowKeys keys,
+        Path scratch,
+        BiFunction<Run, DataOrigin, ContentCounts> migration) {
+    /** A finished run of the series, and its data folder. */
+    public record Run(int number, Path data) {}
 
     /**
-     * Returns the rows added since the watermark.
+     * The result of a search.
      *
-     * @throws RunException if the watermark was written under another rule, or the table lacks the column
+     * @param increment empty if no row has arrived since the last run
+     * @param waits whether data that may be incomplete were left for a later run
      */
-    Taken since(Optional<Watermark> stored, Dataset<Row> all) {
-        stored.ifPresent(before -> before.requireBy(by()));
-        WatermarkColumn column = WatermarkColumn.of(all, rule.name(), now);
-        StoredWatermark migration = new StoredWatermark(value -> isFuture(column.at(value), all.sparkSession()));
-        Optional<Watermark> watermark =
-                stored.flatMap(before -> migration.migrated(before.json())).map(json -> Watermark.parse(json, by()));
-        Column isNew = watermark
-                .map(before -> not(column.isUntil(before.value())))
-                .orElse(column.value().isNotNull());
-        Optional<String> newest = newest(all.where(isNew.and(not(column.isAfter(now)))), column);
-        RowCensus census = RowCensus.take(all, column, now, watermark, newest);
-        return new Taken(
-                // The upper bound also excludes newer rows that arrive while the table is being read.
-                newest.map(last -> all.where(isNew.and(column.isUntil(last)))),
-                newest.map(last -> new Watermark(by(), last, new TreeSet<>(), new TreeSet<>(), census.counts()))
-                        .or(() -> watermark)
-                        .orElse(new Watermark(by(), "", new TreeSet<>())),
-                census.skipped(),
-                census.warnings(rule.name()));
+    public record Found(Optional<DataIncrement> increment, boolean waits) {}
+
+    /**
+     * Searches the data.
+     *
+     * @param last the latest run, which decides whether anything has arrived
+     * @param start the run to continue, whose successors' rows are new again
+     * @param seed draws the rows to replay
+     */
+    public Found in(DataOrigin all, Optional<Run> last, Optional<Run> start, Instant now, long seed) {
+        CompleteData complete = CompleteData.of(all, settings.newData(), now);
+        if (complete.rows().isEmpty()) {
+            return new Found(Optional.empty(), true);
+        }
+        DataOrigin rows = complete.rows().get();
+        ContentCounts counts = counted(rows);
+        if (last.map(run -> counts.without(seen(run, rows))).orElse(counts).rows() == 0) {
+            return new Found(Optional.empty(), complete.waits());
+        }
+        // A value that stays the newest while other rows arrive comes from a wrong clock, and would wait forever.
+        boolean hasWaited = !complete.newest().isEmpty()
+                && last.flatMap(this::arrivals)
+                        .filter(before -> before.newest().equals(complete.newest()))
+                        .isPresent();
+        DataIncrement increment = hasWaited
+                ? increment(all, counted(all), start, complete.newest(), seed)
+                : increment(rows, counts, start, complete.newest(), seed);
+        return new Found(Optional.of(increment), complete.waits() && !hasWaited);
     }
 
-    private String by() {
-        return "column " + rule.name();
+    private DataIncrement increment(
+            DataOrigin rows, ContentCounts counts, Optional<Run> start, String newest, long seed) {
+        if (start.isEmpty()) {
+            // The choice leaves rows that have arrived since the count to the next run.
+            return new DataIncrement(
+                    rows.only(counts.choice(keys)),
+                    Optional.empty(),
+                    counts,
+                    new Arrivals(counts.rows(), 0, newest, keys.readsAll()));
+        }
+        ContentCounts seen = seen(start.get(), rows);
+        ContentCounts added = counts.without(seen);
+        ContentCounts earlier = counts.among(seen);
+        long newRows = added.rows();
+        long replayed = Math.min(earlier.rows(), Math.round(newRows * settings.replay() / (1 - settings.replay())));
+        return new DataIncrement(
+                rows.only(added.choice(keys)),
+                Optional.of(new DataIncrement.Earlier(
+                        rows.only(earlier.sample(replayed, seed).choice(keys)),
+                        start.get().data())),
+                counts.or(seen),
+                new Arrivals(newRows, replayed, newest, keys.readsAll()));
     }
 
-    private boolean isFuture(WatermarkColumn constant, SparkSession spark) {
-        return spark.range(1)
-                .select(constant.isAfter(now.plus(DataIncrement.CLOCK_TOLERANCE)))
-                .head()
-                .getBoolean(0);
+    private ContentCounts counted(DataOrigin rows) {
+        return stored(ContentCounts.of(keys.open(spark, rows), keys), "now");
     }
 
-    /** Returns the largest value to read now. */
-    private Optional<String> newest(Dataset<Row> rows, WatermarkColumn column) {
-        Optional<String> newest = largest(rows, column.value());
-        return rule.leaveNewest()
-                ? newest.flatMap(last ->
-                        largest(rows.where(column.value().lt(column.at(last).value())), column.value()))
-                : newest;
+    private ContentCounts seen(Run run, DataOrigin rows) {
+        Optional<RowKeys> own = arrivals(run).map(stored -> new RowKeys(keys.task(), stored.readsAll()));
+        if (own.isEmpty()) {
+            return stored(migration.apply(run, rows), "seen");
+        }
+        ContentCounts seen = ContentCounts.read(spark, DataIncrement.seenBy(run.data()));
+        if (own.get().equals(keys)) {
+            return seen;
+        }
+        // The recipe has gained or lost code that reads all columns, so the rows that were seen get other keys.
+        Source source = new RowKeys(keys.task(), true).open(spark, rows.only(seen.choice(own.get())));
+        return stored(ContentCounts.of(source, keys), "seen");
     }
 
-    private static Optional<String> largest(Dataset<Row> rows, Column value) {
-        return Optional.ofNullable(
-                rows.agg(max(value).cast(DataTypes.StringType)).head().getString(0));
+    private Optional<Arrivals> arrivals(Run run) {
+        return Arrivals.of(HadoopSettings.storage(spark), run.data());
+    }
+
+    private ContentCounts stored(ContentCounts counts, String name) {
+        spark.sparkContext().setJobDescription("data");
+        return ReadFailure.translating(
+                keys.task().path(),
+                () -> SmallBatches.during(spark, keys.task(), () -> counts.stored(new Path(scratch, name))));
     }
 }

@@ -1,126 +1,116 @@
 package org.waggle.driver.dataset.incremental;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.apache.spark.sql.functions.lit;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.SortedSet;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.io.MD5Hash;
+import org.apache.spark.sql.Column;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.recipe.migration.StoredJson;
+import org.waggle.common.storage.Json;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.source.DataOrigin;
 
 /**
- * Marks how much of a task's data the runs of a series have consumed. It is stored with a run's data and copied into
- * each checkpoint.
+ * How far a run of an earlier release had read its series' data.
  *
  * @param by {@code modified}, {@code partition NAME} or {@code column NAME}
- * @param value the latest modification time consumed, in epoch milliseconds, or the last partition or column value
- * @param files the consumed files with exactly that modification time; empty for partitions and columns
- * @param consumed the fingerprints of the consumed files, or the consumed partitions, that still exist. They tell late
- *     arrivals from old data. Each partition is followed by its files, as {@code PARTITION/FINGERPRINT}. Empty for
- *     columns
- * @param counts for a column, the table's rows up to the previous value, if any, and from there up to {@code value}
+ * @param value the latest modification time in epoch milliseconds, or the last partition or column value
+ * @param consumed the fingerprints of the files that were read, or the partitions and {@code PARTITION/FINGERPRINT} for
+ *     their files; empty if they were not recorded
  */
-public record Watermark(
-        String by, String value, SortedSet<String> files, SortedSet<String> consumed, List<RowCount> counts) {
-    /** The number of rows whose column is at most {@code until}, and above that of the count before. */
-    public record RowCount(String until, long rows) {}
-
-    /** The watermark's key in a checkpoint manifest's state. Only runs of a series have it. */
-    public static final String KEY = "watermark";
-
-    private static final String NAME = "watermark.json";
-    private static final ObjectMapper JSON =
-            new ObjectMapper().enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
-
-    public Watermark {
-        files = new TreeSet<>(files);
-        consumed = new TreeSet<>(consumed);
-        counts = List.copyOf(counts);
-    }
-
-    /** Creates a watermark of files. */
-    public Watermark(String by, String value, SortedSet<String> files, SortedSet<String> consumed) {
-        this(by, value, files, consumed, List.of());
-    }
-
-    /** Creates a watermark for which everything before {@code value} counts as consumed. */
-    public Watermark(String by, String value, SortedSet<String> files) {
-        this(by, value, files, new TreeSet<>());
-    }
-
-    /** Returns a 64-bit hash of what identifies a file. */
-    static String fingerprint(String identity) {
-        return Long.toHexString(
-                MD5Hash.digest(identity.getBytes(StandardCharsets.UTF_8)).halfDigest());
-    }
-
-    /** Returns whether a file's fingerprint or a partition is known not to have been consumed. */
-    boolean lacks(String key) {
-        return SeriesMigration.lacks(consumed, key);
-    }
-
-    /** Returns the JSON stored in checkpoint manifests. */
-    public JsonNode json() {
-        return JSON.valueToTree(this);
-    }
-
-    /**
-     * Parses the output of {@link #json}.
-     *
-     * @param where the JSON's location, for error messages
-     * @throws RunException if the JSON is not a watermark
-     */
-    public static Watermark parse(JsonNode json, String where) {
-        try {
-            if (json.isObject()) {
-                return JSON.treeToValue(StoredJson.WATERMARK.migrated(json.deepCopy()), Watermark.class);
-            }
-        } catch (JsonProcessingException e) {
-            throw damaged(where);
-        }
-        throw damaged(where);
-    }
-
-    /** Reads the watermark in a run's data folder; empty if the run is not part of a series. */
+public record Watermark(String by, String value, NavigableSet<String> consumed) {
+    /** Reads the watermark in a run's data folder, if it has one. */
     public static Optional<Watermark> of(Storage storage, Path data) {
-        Path file = new Path(data, NAME);
+        Path file = new Path(data, "watermark.json");
         if (!storage.exists(file)) {
             return Optional.empty();
         }
         try {
-            return Optional.of(parse(JSON.readTree(storage.read(file)), Storage.shown(file)));
+            JsonNode json = Json.parse(storage.read(file));
+            return Optional.of(new Watermark(
+                    json.path("by").asText(),
+                    json.path("value").asText(),
+                    Json.elements(json.path("consumed"))
+                            .map(JsonNode::asText)
+                            .collect(Collectors.toCollection(TreeSet::new))));
         } catch (IOException e) {
-            throw damaged(Storage.shown(file));
+            throw RunException.input("Cannot read %s: it is corrupt (restore the file)", file);
         }
     }
 
-    private static RunException damaged(String where) {
-        return RunException.input("Cannot read the watermark of %s: it is corrupt (restore the file)", where);
-    }
-
-    /**
-     * Throws if this watermark was written under a different rule for detecting new data, such as by modification time
-     * instead of by partition.
-     */
-    void requireBy(String rule) {
-        if (!by.equals(rule)) {
-            throw RunException.input(
-                    "Invalid scheduled.new-data: by %s (must be by %s, as when the series started; or start a new series)",
-                    rule, by);
+    /** Returns the part of the data that lies below this watermark, if any. */
+    public Optional<DataOrigin> below(DataOrigin all) {
+        if (all instanceof DataOrigin.Files files) {
+            return Optional.of(read(files.found()))
+                    .filter(some -> !some.isEmpty())
+                    .map(some -> new DataOrigin.Files(some, List.of()));
         }
+        DataOrigin.Rows table = (DataOrigin.Rows) all;
+        if (!by.startsWith("column ")) {
+            return table.folder().map(folder -> new DataOrigin.Rows(folder.only(read(folder.files()))));
+        }
+        Dataset<Row> rows = table.rows();
+        Column column = CompleteData.column(rows, name());
+        Column last = lit(value).cast(rows.select(column).schema().fields()[0].dataType());
+        return Optional.of(new DataOrigin.Rows(rows.where(column.leq(last))));
     }
 
-    /** Writes the watermark into a run's data folder. */
-    public void write(Storage storage, Path data) {
-        Path file = new Path(data, NAME);
-        storage.replace(file, Storage.writing(file, () -> JSON.writeValueAsBytes(this)));
+    private String name() {
+        return by.substring(by.indexOf(' ') + 1);
+    }
+
+    private List<FileStatus> read(List<FileStatus> files) {
+        if (by.equals("modified")) {
+            return files.stream()
+                    .filter(file -> file.getModificationTime() <= Long.parseLong(value))
+                    .filter(file -> has(
+                            consumed,
+                            fingerprint("%s/%d/%d"
+                                    .formatted(
+                                            file.getPath().getName(),
+                                            file.getLen(),
+                                            file.getModificationTime() / 1000))))
+                    .toList();
+        }
+        Map<String, List<FileStatus>> partitions =
+                files.stream().collect(Collectors.groupingBy(file -> CompleteData.partition(name(), file)));
+        return partitions.entrySet().stream()
+                .filter(partition -> partition.getKey().compareTo(value) <= 0 && has(consumed, partition.getKey()))
+                .flatMap(partition -> read(partition.getKey(), partition.getValue()).stream())
+                .toList();
+    }
+
+    /** A partition that has lost files was compacted, so its other files repeat the rows that were read. */
+    private List<FileStatus> read(String partition, List<FileStatus> files) {
+        Set<String> known = consumed.subSet(partition + "/", partition + "/" + Character.MAX_VALUE);
+        List<FileStatus> same = files.stream()
+                .filter(file -> {
+                    String path = file.getPath().toString();
+                    String inside = path.substring(path.lastIndexOf("/" + name() + "=" + partition + "/"));
+                    return has(known, partition + "/" + fingerprint(inside + "/" + file.getLen()));
+                })
+                .toList();
+        return same.size() < known.size() ? files : same;
+    }
+
+    private static boolean has(Set<String> recorded, String key) {
+        return recorded.isEmpty() || recorded.contains(key);
+    }
+
+    private static String fingerprint(String identity) {
+        return Long.toHexString(MD5Hash.digest(identity.getBytes(UTF_8)).halfDigest());
     }
 }

@@ -1,4 +1,4 @@
-/** Selects the files or rows that are new since the last run of a series. */
+/** Finds the rows that a series has not seen, by their content. */
 @NullMarked
 package org.waggle.driver.dataset.incremental;
 

@@ -4,7 +4,6 @@ import static org.apache.spark.sql.functions.lit;
 import static org.apache.spark.sql.functions.substring_index;
 
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -15,7 +14,6 @@ import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
-import org.apache.spark.sql.Encoders;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.waggle.common.failure.FailureKind;
@@ -27,7 +25,7 @@ import org.waggle.driver.dataset.reader.ReadFailure;
 
 /**
  * A table, or a part of it, as its connector reads it. A part is the table's current rows in certain files, which is
- * all that a partition, a split and the new data of a series have in common.
+ * all that a partition and a split have in common.
  *
  * @param files the files of the part, whether or not the table has them
  * @param isWhole whether to read all rows, wherever their files are
@@ -63,36 +61,6 @@ public record ConnectedTable(
             rows.rdd().getNumPartitions();
             return rows;
         });
-    }
-
-    /**
-     * Returns the files that have current rows.
-     *
-     * @throws RunException if the table also has files outside its folder
-     */
-    public List<FileStatus> currentFiles() {
-        List<String> current = reading(() -> selected()
-                .select(connector.file())
-                .distinct()
-                .as(Encoders.STRING())
-                .collectAsList());
-        Map<Integer, Set<String>> listed = namesByDepth();
-        Set<String> names = new HashSet<>();
-        for (String file : current) {
-            List<String> found = listed.entrySet().stream()
-                    .filter(level -> level.getValue().contains(tail(file, level.getKey())))
-                    .map(level -> tail(file, level.getKey()))
-                    .toList();
-            // A file within the folder may have been committed since the listing; the next run finds it.
-            if (found.isEmpty() && !file.contains(connector.spelled(table.root()) + "/")) {
-                throw RunException.input(
-                        "Cannot find the new files of %s: the table has files elsewhere, such as %s (set"
-                                + " scheduled.new-data to {type: column, name: …})",
-                        Storage.shown(table.root()), file);
-            }
-            names.addAll(found);
-        }
-        return files.stream().filter(file -> names.contains(name(file))).toList();
     }
 
     /** Returns what the user should know about the rows. */

@@ -3,7 +3,7 @@ package org.waggle.driver.dataset.snapshot;
 import static org.apache.spark.sql.functions.col;
 import static org.apache.spark.sql.functions.max;
 
-import java.util.List;
+import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -66,13 +66,13 @@ record HeldOutCutoff(Snapshot snapshot, DataOrigin trained) {
     SnapshotManifest writeAll(Path folder) {
         double share = snapshot.split().cutoff();
         if (share == 0) {
-            return write(folder, List.of());
+            return write(folder, Optional.empty());
         }
         HeldOutCutoff whole = new HeldOutCutoff(snapshot.byOpenings(0), trained);
-        SnapshotManifest written = whole.withSomeHeldOut(whole.write(folder, List.of()), folder);
+        SnapshotManifest written = whole.withSomeHeldOut(whole.write(folder, Optional.empty()), folder);
         for (int replies = 1; !isBalanced(written) && whole.snapshot.split().hasGroups(); replies++) {
             whole = new HeldOutCutoff(replies > MAX_REPLIES ? snapshot : snapshot.byOpenings(replies), trained);
-            written = whole.withSomeHeldOut(whole.snapshot.replace(written, folder, trained, List.of()), folder);
+            written = whole.withSomeHeldOut(whole.snapshot.replace(written, folder, trained, Optional.empty()), folder);
         }
         return written;
     }
@@ -86,18 +86,22 @@ record HeldOutCutoff(Snapshot snapshot, DataOrigin trained) {
     /** Writes the rows again if the fraction held out none by chance. */
     private SnapshotManifest withSomeHeldOut(SnapshotManifest first, Path folder) {
         OptionalDouble raised = ofEmptySplit(first);
-        return raised.isEmpty() ? first : splitAt(raised.getAsDouble()).replace(first, folder, trained, List.of());
+        return raised.isEmpty()
+                ? first
+                : splitAt(raised.getAsDouble()).replace(first, folder, trained, Optional.empty());
     }
 
     /**
      * Writes the rows once. A count holds out that many prompts, or all if there are no more.
      *
-     * @param before the held-out files of an earlier run of the series; with any, a count holds out no new prompt
+     * @param before the earlier rows of a series; a count keeps their held-out prompts, and only replaces those that
+     *     are gone
      */
-    SnapshotManifest write(Path folder, List<String> before) {
-        Snapshot writer = snapshot.settings().heldOut() instanceof HeldOut.Count held && before.isEmpty()
-                ? splitAt(withHashes(hashes -> above(hashes, held.count())))
-                : snapshot;
+    SnapshotManifest write(Path folder, Optional<EarlierRows> before) {
+        long missing = snapshot.settings().heldOut() instanceof HeldOut.Count held
+                ? held.count() - before.map(EarlierRows::countHeldOut).orElse(0L)
+                : 0;
+        Snapshot writer = missing > 0 ? splitAt(withHashes(hashes -> above(hashes, (int) missing))) : snapshot;
         return writer.writeData(folder, trained, before);
     }
 

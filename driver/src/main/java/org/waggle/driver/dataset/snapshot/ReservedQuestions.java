@@ -19,6 +19,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Task;
 import org.waggle.driver.dataset.format.Fingerprint;
 import org.waggle.driver.dataset.source.DataOrigin;
+import org.waggle.driver.dataset.source.RowChoice;
 import org.waggle.driver.dataset.source.Source;
 import org.waggle.driver.dataset.validation.QuestionSet;
 import org.waggle.driver.dataset.validation.Questions;
@@ -100,17 +101,18 @@ public record ReservedQuestions(Snapshot snapshot, DataOrigin trained) {
         snapshot.origins()
                 .otherTests(settings)
                 .forEach(test -> reserved.add(read(snapshot, test, RowValidator::asked)));
-        if (FramedRows.mayFrame(settings) || settings.columns().containsKey(RowTask.HISTORY)) {
+        boolean mayAskAlike =
+                FramedRows.mayFrame(settings) || settings.columns().containsKey(RowTask.HISTORY);
+        if (mayAskAlike) {
             snapshot.origins().heldOut(settings).forEach(set -> reserved.add(read(snapshot, set, RowValidator::asked)));
-            RowSplit.Marks marks = snapshot.split().marks();
-            if (marks == RowSplit.Marks.VALIDATION || marks == RowSplit.Marks.TEST) {
-                reserved.add(asked(
-                        snapshot.source(trained, true),
-                        snapshot,
-                        trained,
-                        snapshot.sample(),
-                        RowValidator::askedIfMarked));
-            }
+        }
+        // A series trains on a part of its data, and the marked rows may be in the rest.
+        DataOrigin whole = trained.only(RowChoice.ALL);
+        RowSplit.Marks marks = snapshot.split().marks();
+        if ((mayAskAlike || !whole.equals(trained))
+                && (marks == RowSplit.Marks.VALIDATION || marks == RowSplit.Marks.TEST)) {
+            reserved.add(asked(
+                    snapshot.source(whole, true), snapshot, whole, snapshot.sample(), RowValidator::askedIfMarked));
         }
         return reserved;
     }

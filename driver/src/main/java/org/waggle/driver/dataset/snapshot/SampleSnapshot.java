@@ -1,6 +1,6 @@
 package org.waggle.driver.dataset.snapshot;
 
-import java.util.List;
+import java.util.Optional;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.warning.Log;
 import org.waggle.driver.dataset.reader.ReadFailure;
@@ -32,7 +32,7 @@ public record SampleSnapshot(Snapshot whole) {
                         + " that sample; train validates every row, and so does check --all-rows")
                 .formatted(whole.settings().path(), sample.total(), RowSample.ROWS));
         Snapshot sampled = whole.of(sample);
-        SnapshotManifest manifest = sampled.writeData(folder, origin, List.of());
+        SnapshotManifest manifest = sampled.writeData(folder, origin, Optional.empty());
         manifest.write(whole.storage(), folder);
         String lacking = lacking(sampled, manifest, folder);
         if (lacking.isEmpty()) {

@@ -2,7 +2,10 @@ package org.waggle.driver.dataset.snapshot;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.apache.hadoop.fs.Path;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
 import org.waggle.common.data.Split;
 import org.waggle.common.failure.RunException;
 import org.waggle.driver.dataset.snapshot.SnapshotManifest.Part;
@@ -17,6 +20,13 @@ record SetSnapshots(Snapshot snapshot, Path folder) {
     /** Returns what the names of a set's files start with. */
     static String prefix(String set) {
         return "set-" + set + "/";
+    }
+
+    /** Returns the set that a snapshot's file belongs to, if any. */
+    static Optional<String> setOf(Part part) {
+        return Optional.of(part.file())
+                .filter(file -> file.startsWith("set-"))
+                .map(file -> file.substring("set-".length(), file.lastIndexOf('/')));
     }
 
     /**
@@ -45,18 +55,23 @@ record SetSnapshots(Snapshot snapshot, Path folder) {
         Snapshot own = snapshot.of(snapshot.sample());
         DataOrigin origin = own.origins().heldOut(own.settings(), set).orElseThrow();
         int buckets = own.buckets(List.of(origin));
-        Path target = new Path(folder, prefix(name));
-        own.storage().makeFolder(target);
-        List<Part> parts =
-                new BucketSummaries(own.written(own.validatedRows(origin, true, buckets), buckets, target)).parts();
+        List<Part> parts = written(name, own.validatedRows(origin, true, buckets), buckets);
         if (parts.isEmpty()) {
             throw RunException.input(
                     "Cannot evaluate on the held-out set %s: it has no usable rows (it needs the columns of the"
                             + " training data, and rows within the length limits)",
                     name);
         }
-        return parts.stream()
-                .map(part -> new Part(prefix(name) + part.file(), part.split(), part.rows(), part.bytes()))
-                .toList();
+        return parts;
+    }
+
+    /** Writes validated rows as the files of a set. */
+    List<Part> written(String name, Dataset<Row> rows, int buckets) {
+        Path target = new Path(folder, prefix(name));
+        snapshot.storage().makeFolder(target);
+        return new BucketSummaries(snapshot.written(rows, buckets, target))
+                .parts().stream()
+                        .map(part -> new Part(prefix(name) + part.file(), part.split(), part.rows(), part.bytes()))
+                        .toList();
     }
 }

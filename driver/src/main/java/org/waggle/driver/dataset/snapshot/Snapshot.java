@@ -4,9 +4,11 @@ import static org.apache.spark.sql.functions.col;
 import static org.apache.spark.sql.functions.lit;
 
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
@@ -21,7 +23,6 @@ import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.decontamination.Contamination;
-import org.waggle.driver.dataset.incremental.DataIncrement;
 import org.waggle.driver.dataset.reader.ReadFailure;
 import org.waggle.driver.dataset.reader.RowLocation;
 import org.waggle.driver.dataset.reader.SmallBatches;
@@ -97,7 +98,7 @@ public record Snapshot(
         return with(ObservedSchema.on(spark), rows, initial);
     }
 
-    private Snapshot with(ObservedSchema columns, RowSample rows, RowSplit rule) {
+    Snapshot with(ObservedSchema columns, RowSample rows, RowSplit rule) {
         return new Snapshot(spark, settings, model, required, columns, rows, rule, environmentRows);
     }
 
@@ -126,7 +127,7 @@ public record Snapshot(
     }
 
     /** Rejects configured column names that no row has. */
-    private SnapshotManifest checked(SnapshotManifest manifest, DataOrigin origin) {
+    SnapshotManifest checked(SnapshotManifest manifest, DataOrigin origin) {
         List<String> empty = unseenColumns(manifest);
         if (!empty.isEmpty()) {
             new MisspeltColumns(Source.open(session(), settings, origin, Source.Selection.ALL), settings).refuse(empty);
@@ -149,26 +150,6 @@ public record Snapshot(
                 .toList();
     }
 
-    /** Writes a snapshot of the newly arrived data into a folder, and its manifest last. */
-    public SnapshotManifest write(Path folder, DataIncrement increment) {
-        Storage storage = storage();
-        // Separate held-out files are reread in full by each run, so they need no carrying over.
-        List<String> before = settings.heldOut().splitsTrainingData()
-                ? increment
-                        .heldOutBefore()
-                        .map(data -> PreviousHeldOut.files(storage, data, Split.HELD_OUT))
-                        .orElse(List.of())
-                : List.of();
-        storage.delete(folder);
-        storage.makeFolder(folder);
-        increment.write(storage, folder);
-        requireTrainable();
-        SnapshotManifest manifest = new HeldOutCutoff(this, increment.rows()).write(folder, before);
-        manifest.write(storage, folder);
-        // New data may lack a column that earlier files have, so only the first run is checked.
-        return increment.heldOutBefore().isEmpty() ? checked(manifest, increment.rows()) : manifest;
-    }
-
     /** Rejects files that the recipe cannot train on, whatever their rows hold. */
     void requireTrainable() {
         if (settings instanceof Dataset files && !required.consumers().phases().isEmpty()) {
@@ -178,23 +159,27 @@ public record Snapshot(
     }
 
     /** Writes the rows, a second time if some turn out to be marked, and returns their manifest without storing it. */
-    SnapshotManifest writeData(Path folder, DataOrigin trained, List<String> before) {
+    SnapshotManifest writeData(Path folder, DataOrigin trained, Optional<EarlierRows> before) {
         SnapshotManifest first =
                 SmallBatches.during(session(), settings, () -> writeFiles(storage(), folder, trained, before));
-        return split.after(first.counts().keySet())
+        Set<RowStatus> found = new HashSet<>(first.counts().keySet());
+        if (found.size() == 1 && before.filter(EarlierRows::hasUnmarked).isPresent()) {
+            // A night that brings only test rows does not show that all rows of a series have that mark.
+            found.add(RowStatus.TRAIN);
+        }
+        return split.after(found)
                 .map(marked -> splitBy(marked).replace(first, folder, trained, before))
                 .orElse(first);
     }
 
     /** As {@link #writeData}, in place of files that were split otherwise. */
-    SnapshotManifest replace(SnapshotManifest written, Path folder, DataOrigin trained, List<String> before) {
+    SnapshotManifest replace(SnapshotManifest written, Path folder, DataOrigin trained, Optional<EarlierRows> before) {
         written.parts().forEach(part -> storage().delete(new Path(folder, part.file())));
         return writeData(folder, trained, before);
     }
 
-    private SnapshotManifest writeFiles(Storage storage, Path folder, DataOrigin given, List<String> before) {
-        DataOrigin trained =
-                QueriedRollouts.guarded(given, settings, required.consumers().phases());
+    private SnapshotManifest writeFiles(Storage storage, Path folder, DataOrigin given, Optional<EarlierRows> before) {
+        DataOrigin trained = guarded(given);
         List<DataOrigin> heldOut = origins().heldOut(settings);
         List<DataOrigin> all =
                 Stream.concat(Stream.of(trained), heldOut.stream()).toList();
@@ -221,14 +206,19 @@ public record Snapshot(
         return manifest;
     }
 
+    DataOrigin guarded(DataOrigin given) {
+        return QueriedRollouts.guarded(given, settings, required.consumers().phases())
+                .only(given.choice());
+    }
+
     private List<Row> writeBuckets(
-            DataOrigin trained, List<DataOrigin> heldOut, List<String> before, int buckets, Path folder) {
+            DataOrigin trained, List<DataOrigin> heldOut, Optional<EarlierRows> before, int buckets, Path folder) {
         org.apache.spark.sql.Dataset<Row> rows = validatedRows(trained, false, buckets);
         for (DataOrigin set : heldOut) {
             rows = rows.union(validatedRows(set, true, buckets));
         }
         rows = new ReservedQuestions(this, trained).removedFrom(rows);
-        rows = before.isEmpty() ? rows : rows.union(PreviousHeldOut.rows(session(), before, buckets));
+        rows = before.isEmpty() ? rows : rows.union(before.get().validated(this, buckets));
         return settings.decontaminate() instanceof Decontamination.NGrams grams
                 ? decontaminated(rows, grams, buckets, folder)
                 : written(rows, buckets, folder);

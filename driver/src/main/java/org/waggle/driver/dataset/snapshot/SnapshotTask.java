@@ -6,6 +6,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
@@ -17,7 +18,6 @@ import org.waggle.common.storage.SerializableStorage;
 import org.waggle.driver.dataset.snapshot.SnapshotManifest.Part;
 import org.waggle.driver.dataset.validation.RowStatus;
 import org.waggle.executor.prompt.task.Epochs;
-import org.waggle.executor.prompt.task.HeldOut;
 import org.waggle.executor.prompt.task.HeldOutSets;
 import org.waggle.executor.prompt.task.RowTask;
 import org.waggle.executor.prompt.task.TaskWrapper;
@@ -82,16 +82,17 @@ public record SnapshotTask(
     @Override
     public SortedMap<String, Task> heldOutSets() {
         SortedMap<String, Task> sets = new TreeMap<>();
-        if (settings.heldOut() instanceof HeldOut.Named named) {
-            named.names().forEach(name -> sets.put(name, holdingOut(name)));
-        }
+        parts.stream()
+                .filter(part -> SetSnapshots.setOf(part).isPresent())
+                .collect(Collectors.groupingBy(part -> SetSnapshots.setOf(part).orElseThrow()))
+                .forEach((name, own) -> sets.put(name, holdingOut(own)));
         return sets;
     }
 
-    private SnapshotTask holdingOut(String set) {
-        List<Part> own = parts.stream()
-                .filter(part -> part.split() == Split.TRAIN || part.file().startsWith(SetSnapshots.prefix(set)))
-                .toList();
+    /** Returns this task with other held-out files of its folder. */
+    SnapshotTask holdingOut(List<Part> heldOut) {
+        List<Part> own =
+                Stream.concat(of(Split.TRAIN).stream(), heldOut.stream()).toList();
         return new SnapshotTask(settings, hadoop, folder, own, absent, sourceColumns, version, id);
     }
 

@@ -60,7 +60,7 @@ public record UnseenRows(List<String> models) {
 
     /** Returns what the problems in some files of snapshots ask. */
     private static Dataset<Row> asked(SparkSession spark, List<String> files) {
-        return asked(PreviousHeldOut.rows(spark, files, 1));
+        return asked(StoredProblems.rows(spark, files));
     }
 
     private static Dataset<Row> asked(Dataset<Row> rows) {
@@ -105,7 +105,7 @@ public record UnseenRows(List<String> models) {
     private static Optional<SnapshotManifest> withNewQuestions(
             Snapshot snapshot, Path folder, List<Path> lineage, Dataset<Row> trained) {
         SparkSession spark = snapshot.session();
-        Dataset<Row> heldOut = PreviousHeldOut.rows(spark, files(spark, folder, Split.HELD_OUT), 1);
+        Dataset<Row> heldOut = StoredProblems.rows(spark, files(spark, folder, Split.HELD_OUT));
         Dataset<Row> added = stored(spark, lineage, Split.HELD_OUT)
                 .map(before -> without(heldOut, Questions.shared(asked(heldOut), before)))
                 .orElse(heldOut);
@@ -206,8 +206,7 @@ public record UnseenRows(List<String> models) {
     /** Counts the other rows of a folder's snapshot. */
     private static long unseen(Snapshot snapshot, Path folder, QuestionSet seen) {
         SparkSession spark = snapshot.session();
-        return without(PreviousHeldOut.rows(spark, files(spark, folder), 1), seen)
-                .count();
+        return without(StoredProblems.rows(spark, files(spark, folder)), seen).count();
     }
 
     private static Dataset<Row> without(Dataset<Row> rows, QuestionSet known) {
@@ -227,7 +226,7 @@ public record UnseenRows(List<String> models) {
     }
 
     private static List<String> files(SparkSession spark, Path snapshot, Split split) {
-        return PreviousHeldOut.files(HadoopSettings.storage(spark), snapshot, split);
+        return StoredProblems.files(HadoopSettings.storage(spark), snapshot, split);
     }
 
     private static boolean holdsOutRows(SnapshotManifest manifest) {

@@ -22,20 +22,32 @@ public sealed interface DataOrigin {
     /** Returns what the user should know about the way in which the rows are read. */
     List<Warning> warnings();
 
+    /** Returns which of the rows are read. */
+    RowChoice choice();
+
+    /** Returns the same data, of which other rows are read. */
+    DataOrigin only(RowChoice other);
+
     /**
      * Rows stored in files.
      *
      * @param condition the SQL that selects the rows of Parquet files
      */
-    record Files(List<FileStatus> found, List<Warning> warnings, String condition) implements DataOrigin {
-        /** Creates the origin of all rows of some files. */
-        public Files(List<FileStatus> found, List<Warning> warnings) {
-            this(found, warnings, "true");
-        }
-
+    record Files(List<FileStatus> found, List<Warning> warnings, String condition, RowChoice choice)
+            implements DataOrigin {
         public Files {
             found = List.copyOf(found);
             warnings = List.copyOf(warnings);
+        }
+
+        /** Creates the origin of all rows of some files. */
+        public Files(List<FileStatus> found, List<Warning> warnings) {
+            this(found, warnings, "true", RowChoice.ALL);
+        }
+
+        @Override
+        public Files only(RowChoice other) {
+            return new Files(found, warnings, condition, other);
         }
 
         @Override
@@ -57,9 +69,15 @@ public sealed interface DataOrigin {
      * @param folder the table folder that has the rows, if the recipe names one
      * @param losses what the rows lack of the data that they are computed from, with the warnings of any folder
      */
-    record Rows(Dataset<Row> rows, Optional<ConnectedTable> folder, List<Warning> losses) implements DataOrigin {
+    record Rows(Dataset<Row> rows, Optional<ConnectedTable> folder, List<Warning> losses, RowChoice choice)
+            implements DataOrigin {
         /** A size of at least this many bytes means that Spark has no estimate. */
         private static final long KNOWN = 1L << 45;
+
+        /** Creates the origin of all these rows. */
+        public Rows(Dataset<Row> rows, Optional<ConnectedTable> folder, List<Warning> losses) {
+            this(rows, folder, losses, RowChoice.ALL);
+        }
 
         /** Creates an origin without losses. */
         public Rows(Dataset<Row> rows, Optional<ConnectedTable> folder) {
@@ -74,6 +92,11 @@ public sealed interface DataOrigin {
         /** Creates the origin of a table folder's rows. */
         public Rows(ConnectedTable folder) {
             this(folder.rows(), Optional.of(folder));
+        }
+
+        @Override
+        public Rows only(RowChoice other) {
+            return new Rows(rows, folder, losses, other);
         }
 
         @Override

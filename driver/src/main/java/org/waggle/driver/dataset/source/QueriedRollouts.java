@@ -157,7 +157,8 @@ public record QueriedRollouts(RowTask task, Dataset<Row> rows, Dataset<Row> stor
             }
         }
         return origin instanceof DataOrigin.Files files
-                ? new DataOrigin.Files(files.found(), List.copyOf(warnings), whole.isEmpty() ? "true" : IS_WHOLE)
+                ? new DataOrigin.Files(
+                        files.found(), List.copyOf(warnings), whole.isEmpty() ? "true" : IS_WHOLE, RowChoice.ALL)
                 : new DataOrigin.Rows(withoutCut(whole), ((DataOrigin.Rows) origin).folder(), List.copyOf(warnings));
     }
 

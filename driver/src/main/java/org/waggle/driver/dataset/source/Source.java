@@ -78,7 +78,7 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
 
     /** Opens the rows lazily, reading only metadata such as column names. */
     public static Source open(SparkSession spark, RowTask settings, DataOrigin origin, Selection selection) {
-        return origin instanceof DataOrigin.Rows table
+        Source all = origin instanceof DataOrigin.Rows table
                 ? columns(
                         table.rows(),
                         table.rows().schema(),
@@ -87,6 +87,12 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
                         previewed(settings, table.rows().schema(), selection),
                         List.of(lit(""), lit(null).cast(DataTypes.LongType)))
                 : open(spark, (Dataset) settings, (DataOrigin.Files) origin, selection);
+        return all.only(origin.choice());
+    }
+
+    /** Returns this source with some of its rows. */
+    public Source only(RowChoice choice) {
+        return new Source(choice.from(this), decoder, types);
     }
 
     private static Source open(SparkSession spark, Dataset settings, DataOrigin.Files origin, Selection selection) {

@@ -11,7 +11,6 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Split;
 import org.waggle.common.recipe.ModelRecipe;
-import org.waggle.common.recipe.NewDataRecipe;
 import org.waggle.common.recipe.NodeRecipe;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
@@ -36,7 +35,7 @@ import org.waggle.executor.score.reward.external.TrlReward;
  * @param openEpisodes whether the rows only open episodes, whose environment may supply the first message, the tools
  *     and the completion
  * @param environment the recipe's environment, which may be none
- * @param newDataColumn the column by which a series finds new rows; empty if there is none
+ * @param newDataColumn the column by which a series lets the newest rows wait; empty if there is none
  * @param starts the paths of the models that the phases train; none in a series, whose split must not move
  */
 public record Consumers(
@@ -142,13 +141,9 @@ public record Consumers(
     }
 
     private static String newDataColumn(ScheduledRecipe scheduled) {
-        if (!(scheduled instanceof ScheduledRecipe.Series series)) {
-            return "";
-        }
-        if (series.newData() instanceof NewDataRecipe.Partition partition) {
-            return partition.name();
-        }
-        return series.newData() instanceof NewDataRecipe.Column column ? column.name() : "";
+        return scheduled instanceof ScheduledRecipe.Series series
+                ? series.newData().name()
+                : "";
     }
 
     private static boolean usesEnvironment(PhaseRecipe phase) {

@@ -174,22 +174,27 @@ public record RowValidator(
 
     /** Returns the {@link Questions#standIn} of a row's problem without validating it; empty if that cannot be read. */
     public Optional<Problem> asked(Row row) {
-        return asked(row, any -> true);
+        return identified(row, any -> true).map(Identified::standIn);
     }
 
     /** As {@link #asked(Row)}, but empty for a row that is not marked as a validation or test row. */
     public Optional<Problem> askedIfMarked(Row row) {
-        return asked(row, decoded -> split.marked(decoded, settings).isPresent());
+        return identified(row, decoded -> split.marked(decoded, settings).isPresent())
+                .map(Identified::standIn);
     }
 
-    private Optional<Problem> asked(Row row, Predicate<JsonNode> isWanted) {
+    /** Returns a row's problem without validating it; empty if that cannot be read. */
+    public Optional<Problem> problem(Row row) {
+        return identified(row, any -> true).map(Identified::problem);
+    }
+
+    private Optional<Identified> identified(Row row, Predicate<JsonNode> isWanted) {
         Optional<JsonNode> decoded =
                 decoder.isBlank(row) ? Optional.empty() : decoder.tryDecode(row).filter(isWanted);
         try {
             return decoded.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(identified(decoded.get(), JsonNodeFactory.instance.objectNode()))
-                            .map(own -> Questions.standIn(own.problem(), own.question()));
+                    : Optional.of(identified(decoded.get(), JsonNodeFactory.instance.objectNode()));
         } catch (BadRow e) {
             return Optional.empty();
         }
@@ -219,7 +224,11 @@ public record RowValidator(
                 : checked(row, own.problem(), own.question(), isHeldOut, location, observers);
     }
 
-    private record Identified(Problem problem, Fingerprint question) {}
+    private record Identified(Problem problem, Fingerprint question) {
+        Problem standIn() {
+            return Questions.standIn(problem, question);
+        }
+    }
 
     private Identified identified(JsonNode row, ObjectNode typed) throws BadRow {
         boolean opensEpisodes = required.consumers().openEpisodes();

@@ -46,7 +46,9 @@ public final class ValidatedRows {
     /** An invalid row's location, as returned by {@link RowLocation#kept}; null for most rows. */
     public static final String EXAMPLE = "example";
 
-    private static final String ID = "id";
+    /** The problem's id, which hashes all that it asks. */
+    public static final String ID = "id";
+
     private static final String PROMPT = "prompt";
     private static final String CHAT = "chat";
     private static final String ANSWER = "answer";
@@ -90,7 +92,7 @@ public final class ValidatedRows {
     public static Row problem(
             Problem problem, Fingerprint question, SortedSet<String> absent, RowStatus status, int buckets) {
         String extra = ExtraText.of(problem.extra());
-        Fingerprint content = Fingerprint.of(problem.id() + '\n' + problem.answer() + '\n' + extra);
+        Fingerprint content = content(problem, extra);
         return new GenericRowWithSchema(
                 new Object[] {
                     status.name(),
@@ -108,6 +110,15 @@ public final class ValidatedRows {
                     null
                 },
                 SCHEMA);
+    }
+
+    /** Returns a problem's {@link #CONTENT}. */
+    public static Fingerprint content(Problem problem) {
+        return content(problem, ExtraText.of(problem.extra()));
+    }
+
+    private static Fingerprint content(Problem problem, String extra) {
+        return Fingerprint.of(problem.id() + '\n' + problem.answer() + '\n' + extra);
     }
 
     /** Returns a placeholder for a dropped row, which is only counted. */

@@ -1,5 +1,7 @@
 package org.waggle.driver.observe.paired;
 
+import com.fasterxml.jackson.annotation.JsonValue;
+
 /** Whether a metric, of which more is better, differs between two models by more than the noise. */
 public enum Verdict {
     BETTER("better"),
@@ -13,6 +15,7 @@ public enum Verdict {
     }
 
     /** Returns the verdict as it is printed. */
+    @JsonValue
     public String words() {
         return words;
     }

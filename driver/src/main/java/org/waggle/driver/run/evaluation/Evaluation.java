@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.slf4j.LoggerFactory;
@@ -13,6 +14,7 @@ import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.RolloutsRecipe;
 import org.waggle.common.spi.Evaluator;
+import org.waggle.common.spi.Task;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Log;
 import org.waggle.driver.dataset.Datasets;
@@ -75,8 +77,24 @@ public final class Evaluation {
      * @param code its Python code, keyed by the file name in the recipe
      * @param data a run's dataset folder for the recipe's task; if it has no snapshot, the task's files are read
      * @param run a run whose stored tables are preferred
+     * @param view changes the recipe's task once its data are open
      */
-    public record Inputs(Recipe recipe, Map<String, PythonCode> code, Optional<Path> data, Optional<RunFolder> run) {
+    public record Inputs(
+            Recipe recipe,
+            Map<String, PythonCode> code,
+            Optional<Path> data,
+            Optional<RunFolder> run,
+            UnaryOperator<Task> view) {
+        /** Creates inputs whose task is evaluated as it is. */
+        public Inputs(Recipe recipe, Map<String, PythonCode> code, Optional<Path> data, Optional<RunFolder> run) {
+            this(recipe, code, data, run, task -> task);
+        }
+
+        /** Returns these inputs with another view of the task. */
+        public Inputs through(UnaryOperator<Task> other) {
+            return new Inputs(recipe, code, data, run, other);
+        }
+
         /** Returns the inputs of a recipe that reads the user's files. */
         public static Inputs of(Recipe recipe) {
             return new Inputs(recipe, StoredCode.originals(recipe), Optional.empty(), Optional.empty());
@@ -152,7 +170,8 @@ public final class Evaluation {
                     .ifPresent(rows -> Datasets.snapshot(spark, bound.task(), model, RequiredColumns.of(bound))
                             .ifPresent(snapshot -> Datasets.unseen(snapshot, own, rows, log)));
         }
-        return Datasets.opened(spark, bound, model, stored.orElse(own), log);
+        Recipe opened = Datasets.opened(spark, bound, model, stored.orElse(own), log);
+        return opened.withTask(inputs.view().apply(opened.task()));
     }
 
     private static SortedMap<String, Measurement> measure(Session session, Subject subject, Path scratch) {

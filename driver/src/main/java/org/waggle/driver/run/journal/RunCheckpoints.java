@@ -18,7 +18,6 @@ import org.waggle.common.checkpoint.Manifest;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.storage.ChecksummedFile;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.dataset.incremental.Watermark;
 import org.waggle.driver.spark.state.Policies;
 import org.waggle.driver.train.context.RunContext;
 import org.waggle.driver.train.plan.ComponentStates;
@@ -168,7 +167,6 @@ public final class RunCheckpoints {
         if (!states.numbers().isEmpty()) {
             state.set(COMPONENTS, states.json());
         }
-        Watermark.of(storage, folder.data()).ifPresent(watermark -> state.set(Watermark.KEY, watermark.json()));
         return state;
     }
 

@@ -1,5 +1,6 @@
 package org.waggle.driver.run.series;
 
+import java.util.Optional;
 import java.util.function.Function;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Recipe;
@@ -30,5 +31,16 @@ public record RecipeTexts(String given, Function<Recipe, String> writer, LongRep
         }
         throw RunException.input(
                 "Invalid scheduled: none (must be of type series for recurring training; train runs a recipe once)");
+    }
+
+    /** Returns the metric whose scores a series reports: its own, else the first evaluator's first, else the loss. */
+    static String metric(Recipe recipe) {
+        return Optional.of(settings(recipe).metric())
+                .filter(stated -> !stated.isEmpty())
+                .or(() -> recipe.evaluators().entrySet().stream()
+                        .findFirst()
+                        .map(first -> first.getKey() + "/"
+                                + first.getValue().metrics().first()))
+                .orElse(Scores.LOSS);
     }
 }

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
+import org.apache.spark.sql.SparkSession;
 import org.waggle.common.checkpoint.CheckpointStore;
 import org.waggle.common.checkpoint.Lease;
 import org.waggle.common.checkpoint.RunFolder;
@@ -18,8 +19,8 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
-import org.waggle.driver.dataset.incremental.DataIncrement;
-import org.waggle.driver.dataset.incremental.Skipped;
+import org.waggle.driver.dataset.incremental.ShuffleSize;
+import org.waggle.driver.dataset.source.DataOrigin;
 import org.waggle.driver.observe.metrics.MetricsLine;
 import org.waggle.driver.observe.progress.RunConsole;
 import org.waggle.driver.observe.progress.StrictWarnings;
@@ -43,7 +44,6 @@ public final class Series {
     private final Storage storage;
     private final StopSignal training;
     private volatile boolean stopped;
-    private Skipped skipped = Skipped.NONE;
 
     /**
      * Opens a series.
@@ -69,13 +69,13 @@ public final class Series {
     /**
      * Executes the next run, or completes an unfinished one.
      *
-     * @param now files and rows dated later are left for the next run
+     * @param now files that were modified around this time are left for the next run
      * @param right the lease on the series' folder, which the caller must close
      * @param leases acquires the lease on a run's folder
      * @throws RunException of kind {@link FailureKind#STOPPED} after {@link #stop}
      */
     public SeriesResult next(Instant now, Lease right, BiFunction<Storage, Path, Lease> leases) {
-        String metric = RecipeTexts.settings(recipe).metric();
+        String metric = RecipeTexts.metric(recipe);
         try {
             SeriesResult outcome = outcome(now, right, leases);
             outcome.write(storage, folder.outcome());
@@ -85,10 +85,10 @@ public final class Series {
             if (stopped && !(e instanceof RunException known && known.kind() == FailureKind.STOPPED)) {
                 RunException stop =
                         new RunException(FailureKind.STOPPED, "Stopped (run the same command again to resume)", e);
-                new SeriesFailure(storage, folder, stop).record(right, metric, skipped, warnings());
+                new SeriesFailure(storage, folder, stop).record(right, metric, warnings());
                 throw stop;
             }
-            new SeriesFailure(storage, folder, e).record(right, metric, skipped, warnings());
+            new SeriesFailure(storage, folder, e).record(right, metric, warnings());
             throw e;
         }
     }
@@ -102,26 +102,20 @@ public final class Series {
             finish(history, history.open().orElse(history.next()), leases);
         }
         right.check();
-        return nothing.map(outcome -> outcome.with(skipped, warnings())).orElseGet(this::finishRun);
+        return nothing.map(outcome -> outcome.with(warnings())).orElseGet(this::finishRun);
     }
 
     /** Creates the next run's folder, or returns why there is nothing to do. */
     private Optional<SeriesResult> begin(SeriesHistory history, Instant now) {
         NextRun next = new NextRun(spark, recipe, texts, history, console);
-        DataIncrement added = next.arrivals(now);
-        skipped = added.skipped();
-        // Before there is a run, which the next invocation would resume without looking at the data again.
-        report(added.warnings());
-        Optional<SeriesResult> nothing = next.begin(added);
+        DataOrigin all = next.data();
+        Optional<SeriesResult> nothing =
+                ShuffleSize.fitting(SparkSession.builder().getOrCreate(), all, () -> next.begin(all, now));
         if (nothing.isPresent()) {
-            report(added.sourceWarnings());
+            all.warnings().forEach(console::warn);
+            console.enforce(recipe.warnings());
         }
         return nothing;
-    }
-
-    private void report(List<Warning> warnings) {
-        warnings.forEach(console::warn);
-        console.enforce(recipe.warnings());
     }
 
     private List<Warning> warnings() {
@@ -136,7 +130,6 @@ public final class Series {
         // Otherwise a warning that stopped the run could never be allowed.
         Recipe stored = new StoredRun(storage, run).recipe(PhasePlugin.components(), List.of());
         Recipe own = Records.with(stored.connectedLike(recipe), "warnings", recipe.warnings());
-        skipped = Skipped.of(storage, run.data());
         try (Lease lease = leases.apply(storage, run.lease())) {
             train(run, own, lease);
             SeriesResult outcome = new PromotionGate(
@@ -147,7 +140,7 @@ public final class Series {
                             history)
                     .of(number);
             lease.check();
-            outcome.with(skipped, warnings()).write(storage, folder.outcome(number));
+            outcome.with(warnings()).write(storage, folder.outcome(number));
         } catch (RunException e) {
             if (StrictWarnings.caused(e)
                     && new CheckpointStore(storage, run.checkpoints()).latest().isEmpty()) {

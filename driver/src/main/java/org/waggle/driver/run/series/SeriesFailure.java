@@ -8,7 +8,6 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.failure.Secrets;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
-import org.waggle.driver.dataset.incremental.Skipped;
 
 /** Records a failed invocation in the series' outcome, which would otherwise still report the one before. */
 public record SeriesFailure(Storage storage, SeriesFolder folder, Exception failure) {
@@ -17,19 +16,19 @@ public record SeriesFailure(Storage storage, SeriesFolder folder, Exception fail
         tolerating(() -> {
             if (storage.exists(folder.lease())) {
                 try (Lease lease = Lease.acquire(storage, folder.lease())) {
-                    record(lease, "", Skipped.NONE, List.of());
+                    record(lease, "", List.of());
                 }
             }
         });
     }
 
     /** Records the failure, unless another driver has taken the lease. */
-    void record(Lease lease, String metric, Skipped skipped, List<Warning> warnings) {
+    void record(Lease lease, String metric, List<Warning> warnings) {
         tolerating(() -> {
             lease.check();
             SeriesHistory history = SeriesHistory.of(storage, folder);
             SeriesResult.failed(history.open().orElse(history.next() - 1), metric, reason())
-                    .with(skipped, warnings)
+                    .with(warnings)
                     .write(storage, folder.outcome());
         });
     }

@@ -4,13 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import org.waggle.common.checkpoint.CheckpointStore;
-import org.waggle.common.checkpoint.Manifest;
-import org.waggle.common.checkpoint.RunFolder;
+import org.apache.hadoop.fs.Path;
 import org.waggle.common.checkpoint.SeriesFolder;
-import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.ModelRecipe;
+import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.dataset.incremental.Watermark;
 
 /**
  * The history of a series, read from its run folders.
@@ -45,25 +43,24 @@ record SeriesHistory(Storage storage, SeriesFolder folder, List<SeriesResult> cl
 
     /** The run that was promoted last. */
     Optional<SeriesResult> promoted() {
-        return closed.stream()
-                .filter(outcome -> outcome.verdict() == SeriesStatus.BETTER)
-                .reduce((earlier, later) -> later);
+        return closed.stream().filter(outcome -> outcome.verdict().promotes()).reduce((earlier, later) -> later);
     }
 
-    /**
-     * Reads the watermark from a run's checkpoint, which marks the data consumed so far.
-     *
-     * @throws RunException if the checkpoint has none
-     */
-    Watermark watermark(SeriesResult outcome) {
-        RunFolder run = folder.run(outcome.run());
-        Manifest manifest = new CheckpointStore(storage, run.checkpoints()).at(outcome.step());
-        if (!manifest.state().has(Watermark.KEY)) {
-            throw RunException.input(
-                    "Cannot continue after %s: its checkpoint has no watermark (it was not created by a"
-                            + " series; remove the folder)",
-                    Storage.shown(run.root()));
+    /** Returns a run's model as its checkpoint folder, which also holds any LoRA adapter; else the series' first. */
+    ModelRecipe model(Recipe series, Optional<SeriesResult> run) {
+        String name = series.phases().get(0).model();
+        return run.<ModelRecipe>map(outcome -> series.trained()
+                        .asTrained(
+                                new Path(folder.root(), outcome.promoted(name).model()).toString()))
+                .orElse(series.trained());
+    }
+
+    /** Returns the data folders of a run and of the runs directly before it that are not pruned, oldest first. */
+    List<Path> dataUntil(int run) {
+        List<Path> kept = new ArrayList<>();
+        for (int number = run; number > 0 && storage.exists(folder.run(number).recipe()); number--) {
+            kept.add(0, folder.run(number).data());
         }
-        return Watermark.parse(manifest.state().path(Watermark.KEY), Storage.shown(run.root()));
+        return kept;
     }
 }

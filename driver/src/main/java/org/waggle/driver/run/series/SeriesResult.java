@@ -15,19 +15,22 @@ import org.waggle.common.recipe.migration.StoredJson;
 import org.waggle.common.storage.Json;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
-import org.waggle.driver.dataset.incremental.Skipped;
+import org.waggle.driver.dataset.incremental.Arrivals;
+import org.waggle.driver.observe.paired.Verdict;
 
 /**
  * The result of one invocation of a series. Writing it to a run's folder marks that run as finished.
  *
  * @param run the run's number; if no run was begun, that of the last run, or 0
  * @param step step of the evaluated checkpoint; 0 if none was evaluated
- * @param metric the EVALUATOR/METRIC that decides promotion
+ * @param metric the EVALUATOR/METRIC that decides promotion beside the loss, or else {@code loss}
  * @param score the metric's value for that checkpoint
  * @param baseline its value on the same problems for the promoted model, or for the recipe's model if none was promoted
  * @param text a one-sentence summary for the user
- * @param tie whether both models were evaluated and have the same score
- * @param skipped the data that were passed over in looking for new data
+ * @param tie whether the model was promoted with the same score as the one before
+ * @param newRows the rows that were new to the run, held-out ones included
+ * @param replayedRows the earlier rows that were drawn beside them
+ * @param changes all that was compared
  * @param warnings those of the series and of its run
  */
 public record SeriesResult(
@@ -39,52 +42,70 @@ public record SeriesResult(
         double baseline,
         String text,
         boolean tie,
-        Skipped skipped,
+        long newRows,
+        long replayedRows,
+        List<Change> changes,
         List<Warning> warnings) {
     private static final ObjectMapper JSON = new ObjectMapper()
             .setPropertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
             .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
 
+    /**
+     * How a metric differs between the promoted model and the run's.
+     *
+     * @param set a held-out set, {@code earlier data} or {@code new data}; empty for the mean over them
+     */
+    public record Change(String metric, String set, double baseline, double score, Verdict verdict) {}
+
     public SeriesResult {
+        changes = List.copyOf(changes);
         warnings = List.copyOf(warnings);
     }
 
-    /** Creates an outcome without skipped data and warnings. */
-    SeriesResult(SeriesStatus verdict, int run, int step, String metric, double score, double baseline, String text) {
-        this(
+    /** Creates the outcome of an invocation that compared nothing. */
+    private SeriesResult(SeriesStatus verdict, int run, String metric, double score, String text) {
+        this(verdict, run, 0, metric, score, score, text, false, 0, 0, List.of(), List.of());
+    }
+
+    /** Returns the outcome of a run, without warnings. */
+    static SeriesResult of(int run, int step, Arrivals rows, Evidence evidence, String text) {
+        Scores first = evidence.metrics().get(0);
+        double score = first.after().mean();
+        double baseline = first.before().mean();
+        SeriesStatus verdict = evidence.status();
+        return new SeriesResult(
                 verdict,
                 run,
                 step,
-                metric,
+                first.metric(),
                 score,
                 baseline,
                 text,
-                isTie(verdict, score, baseline),
-                Skipped.NONE,
+                verdict.promotes() && score == baseline,
+                rows.newRows(),
+                rows.replayedRows(),
+                evidence.changes(),
                 List.of());
-    }
-
-    private static boolean isTie(SeriesStatus verdict, double score, double baseline) {
-        return verdict == SeriesStatus.BETTER && score == baseline;
     }
 
     /** Returns the outcome of an invocation that trained nothing. Both scores are those of the model that stays. */
     static SeriesResult nothing(Optional<SeriesResult> last, String metric, String why) {
         double score = last.filter(run -> run.metric.equals(metric))
-                .map(run -> run.verdict == SeriesStatus.BETTER ? run.score : run.baseline)
+                .map(run -> run.verdict.promotes() ? run.score : run.baseline)
                 .orElse(0.0);
         int run = last.map(SeriesResult::run).orElse(0);
-        return new SeriesResult(SeriesStatus.NOTHING_TO_DO, run, 0, metric, score, score, "nothing to do: " + why);
+        return new SeriesResult(SeriesStatus.NOTHING_TO_DO, run, metric, score, "nothing to do: " + why);
     }
 
     /** Returns the outcome of an invocation that failed, which finishes no run. */
     static SeriesResult failed(int run, String metric, String why) {
-        return new SeriesResult(SeriesStatus.FAILED, run, 0, metric, 0, 0, "failed: " + why);
+        return new SeriesResult(SeriesStatus.FAILED, run, metric, 0, "failed: " + why);
     }
 
-    /** Returns this outcome with what its invocation skipped and warned of. */
-    SeriesResult with(Skipped passedOver, List<Warning> reported) {
-        return new SeriesResult(verdict, run, step, metric, score, baseline, text, tie, passedOver, reported);
+    /** Returns this outcome with what its invocation warned of. */
+    SeriesResult with(List<Warning> reported) {
+        return new SeriesResult(
+                verdict, run, step, metric, score, baseline, text, tie, newRows, replayedRows, changes, reported);
     }
 
     /** Returns the record that marks this run's checkpoint of the named model as the series' promoted model. */

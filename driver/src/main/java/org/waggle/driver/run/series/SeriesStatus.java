@@ -1,14 +1,18 @@
 package org.waggle.driver.run.series;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import java.util.Locale;
 import org.waggle.common.failure.FailureKind;
 
 /** The result of a scheduled run, with its exit code. */
 public enum SeriesStatus {
-    /** The metric did not fall by more than the tolerance, so the run's model is promoted. */
+    /** The run's model is clearly better somewhere and clearly worse nowhere, and is promoted. */
     @JsonProperty("better")
     BETTER(0),
-    /** The metric fell by more than the tolerance, so the promoted model is unchanged. */
+    /** The run's model is promoted, although it differs from the one before only within the noise. */
+    @JsonProperty("no-worse")
+    NO_WORSE(0),
+    /** The run's model is worse, so the promoted model is unchanged. */
     @JsonProperty("no-better")
     NO_BETTER(10),
     /** There was too little new data to start a run. Airflow's operators treat this exit code as "skipped". */
@@ -22,6 +26,16 @@ public enum SeriesStatus {
 
     SeriesStatus(int exitCode) {
         this.exitCode = exitCode;
+    }
+
+    /** Returns whether the run's model becomes the promoted one. */
+    public boolean promotes() {
+        return this == BETTER || this == NO_WORSE;
+    }
+
+    /** Returns the status as it is printed. */
+    String words() {
+        return name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 
     /** Exit code of the process. */

@@ -9,14 +9,13 @@ import org.apache.hadoop.conf.Configuration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.dataset.incremental.Skipped;
 
 class SeriesResultTest {
     @Test
     void anOutcomeOfAnEarlierReleaseIsRead(@TempDir Path folder) throws IOException {
         Path file = Files.writeString(folder.resolve("outcome.json"), """
                 {"verdict": "better", "run": 1, "step": 7, "metric": "held-out/pass@1", "score": 0.5, "baseline": 0.5,
-                 "text": "better"}
+                 "text": "better", "skipped": {"late_rows": 3}}
                 """);
         Storage storage = new Storage(new Configuration());
 
@@ -25,7 +24,7 @@ class SeriesResultTest {
 
         assertThat(outcome.verdict()).isEqualTo(SeriesStatus.BETTER);
         assertThat(outcome.tie()).isTrue();
-        assertThat(outcome.skipped()).isEqualTo(Skipped.NONE);
+        assertThat(outcome.changes()).isEmpty();
         assertThat(outcome.warnings()).isEmpty();
     }
 }

@@ -103,7 +103,10 @@ public record DivergenceStage(RunContext context, PhaseRecipe phase, Policies po
         for (List<Measured> batch : Lists.partition(completions, settings.batchSize())) {
             double size = batch.size();
             double tokens = batch.stream().mapToInt(Measured::tokens).sum();
-            means.add(LOSS, batch.stream().mapToDouble(Measured::divergence).sum() / tokens, size);
+            means.addLoss(
+                    batch.get(0).id().ordinal(),
+                    batch.stream().mapToDouble(Measured::divergence).sum() / tokens,
+                    size);
             means.add(ENTROPY, batch.stream().mapToDouble(Measured::entropy).sum() / tokens, overBatches ? 1 : tokens);
             means.add(LENGTH, tokens / size, overBatches ? 1 : size);
             means.add(CLIPPED, batch.stream().filter(Measured::isTruncated).count() / size, overBatches ? 1 : size);

@@ -2,6 +2,7 @@ package org.waggle.driver.train.stage.heldout;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -12,8 +13,15 @@ import java.util.function.Predicate;
  *
  * @param standardError sample standard deviation divided by the square root of the number of problems; 0 for one
  *     problem
+ * @param rows the values behind the mean, to pair two models by: each problem's by its index, or each batch's loss by
+ *     that of its first example. A mean of means has none
  */
-public record Measurement(double mean, double standardError) {
+public record Measurement(double mean, double standardError, SortedMap<Long, Double> rows) {
+    /** Creates a measurement without its rows. */
+    public Measurement(double mean, double standardError) {
+        this(mean, standardError, Collections.emptySortedMap());
+    }
+
     /**
      * Averages each metric over the problems that report it.
      *
@@ -26,11 +34,19 @@ public record Measurement(double mean, double standardError) {
     /** As {@link #over(List)}, with the geometric mean for the given metrics. */
     static SortedMap<String, Measurement> over(
             List<? extends SortedMap<String, Double>> problems, Predicate<String> isGeometric) {
-        SortedMap<String, List<Double>> values = new TreeMap<>();
-        problems.forEach(metrics -> metrics.forEach((name, value) ->
-                values.computeIfAbsent(name, key -> new ArrayList<>()).add(value)));
+        SortedMap<String, SortedMap<Long, Double>> values = new TreeMap<>();
+        for (int problem = 0; problem < problems.size(); problem++) {
+            long index = problem;
+            problems.get(problem)
+                    .forEach((name, value) ->
+                            values.computeIfAbsent(name, key -> new TreeMap<>()).put(index, value));
+        }
         SortedMap<String, Measurement> measurements = new TreeMap<>();
-        values.forEach((name, each) -> measurements.put(name, isGeometric.test(name) ? geometric(each) : of(each)));
+        values.forEach((name, rows) -> {
+            List<Double> each = List.copyOf(rows.values());
+            Measurement all = isGeometric.test(name) ? geometric(each) : of(each);
+            measurements.put(name, new Measurement(all.mean, all.standardError, rows));
+        });
         return measurements;
     }
 

@@ -34,7 +34,7 @@ import org.waggle.executor.model.policy.OpenPolicy;
 public record ValidationStage(RunContext context, Policies policies, LaneReference reference) {
     static final String SKIPPED = "skipped";
 
-    private static final String LOSS = "loss";
+    private static final String LOSS = BatchMeans.LOSS;
 
     /** Converts held-out examples to training items, on an executor. */
     public interface Items extends Serializable {
@@ -125,7 +125,7 @@ public record ValidationStage(RunContext context, Policies policies, LaneReferen
                 TaskContext.get().killTaskIfInterrupted();
                 Batch batch = items.between(spec, from, Math.min(examples, from + settings.batchSize()));
                 if (batch.examples() > 0) {
-                    add(worker(batch.items()).evaluate(batch.items(), model, other), batch.examples(), means);
+                    add(worker(batch.items()).evaluate(batch.items(), model, other), from, batch.examples(), means);
                 }
             }
             return means;
@@ -141,11 +141,11 @@ public record ValidationStage(RunContext context, Policies policies, LaneReferen
                     objective, totals, 1, policy.engine().microBatchTokens(), GradientWorker.Ratios.SUPERVISED, null);
         }
 
-        private void add(WeightedSums batch, int size, BatchMeans means) {
+        private void add(WeightedSums batch, long first, int size, BatchMeans means) {
             batch.sums().forEach((metric, sumAndWeight) -> {
                 double weight = sumAndWeight[1];
                 if (metric.equals(LOSS)) {
-                    means.add(LOSS, sumAndWeight[0], size);
+                    means.addLoss(first, sumAndWeight[0], size);
                 } else if (weight > 0) {
                     means.add(
                             metric,

@@ -18,7 +18,7 @@ class MeasurementTest {
     void theStandardErrorIsOverProblems() {
         // 0.5 and 1: mean 0.75, sample variance 0.125, standard error √(0.125 / 2) = 0.25
         assertThat(Measurement.over(List.of(problem("pass@1", 0.5), problem("pass@1", 1))))
-                .isEqualTo(Map.of("pass@1", new Measurement(0.75, 0.25)));
+                .isEqualTo(Map.of("pass@1", new Measurement(0.75, 0.25, new TreeMap<>(Map.of(0L, 0.5, 1L, 1.0)))));
     }
 
     @Test
@@ -36,14 +36,14 @@ class MeasurementTest {
     @Test
     void oneProblemHasNoStandardError() {
         assertThat(Measurement.over(List.of(problem("pass@1", 0.5))))
-                .isEqualTo(Map.of("pass@1", new Measurement(0.5, 0)));
+                .isEqualTo(Map.of("pass@1", new Measurement(0.5, 0, new TreeMap<>(Map.of(0L, 0.5)))));
     }
 
     @Test
     void aMetricIsMeasuredOverTheProblemsThatHaveIt() {
         assertThat(Measurement.over(List.of(problem("valid", 1), problem("maj@4", 1), problem("valid", 0))))
                 .containsOnlyKeys("maj@4", "valid")
-                .containsEntry("maj@4", new Measurement(1, 0))
+                .containsEntry("maj@4", new Measurement(1, 0, new TreeMap<>(Map.of(1L, 1.0))))
                 .extractingByKey("valid")
                 .extracting(Measurement::mean)
                 .isEqualTo(0.5);
