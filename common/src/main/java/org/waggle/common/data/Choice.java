@@ -73,7 +73,7 @@ public enum Choice {
     LEARNING_RATE("for 'auto RATE at WIDTH', RATE × (WIDTH / a decoder's hidden size)^1.5, times 10 with LoRA, at most"
             + " 1e-3; RL has 1.5e-6 at 4096, 8e-7 if its length follows a table, or 1e-3 from random weights"),
     /** Evaluators for the held-out set. */
-    EVALUATORS("greedy for each reward, if there is a held-out set"),
+    EVALUATORS("greedy for each reward, and all-rewards if there are several, if there is a held-out set"),
     /** Metric that selects the best checkpoint. */
     BEST("the first evaluator's first metric");
 

@@ -6,6 +6,7 @@ import static org.waggle.executor.learn.objective.KlEstimator.K3;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -156,7 +157,11 @@ class ShortRecipeTest {
 
         assertThat(((Reinforcement) recipe.phases().get(1)).composer())
                 .isEqualTo(new WeightedSum(Map.of("right", 1.0, "short", 1.0)));
-        assertThat(recipe.evaluators()).containsOnlyKeys("held-out-right", "held-out-short");
+        assertThat(recipe.evaluators()).containsOnlyKeys("held-out", "held-out-right", "held-out-short");
+        assertThat(recipe.checkpoints().best()).isEqualTo("held-out/mean-score");
+        assertThat(Objects.requireNonNull(recipe.evaluators().get("held-out")).sampling())
+                .isEqualTo(Objects.requireNonNull(recipe.evaluators().get("held-out-right"))
+                        .sampling());
     }
 
     @Test

@@ -31,6 +31,7 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
     private static final int CORES_PER_LANE = 8;
     private static final long PARAMETERS_PER_SHARD = 16_000_000;
     private static final int CUT_TOKENS = 1024;
+    private static final String OF_ALL_REWARDS = "all-rewards";
 
     /** Returns the key's resolved value, or empty if the user must set it. */
     Optional<YamlNode> of(Undecided key) {
@@ -276,6 +277,13 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
                 YamlNode.Mapping evaluator = ShortForms.map("type", plain(usual.get(), key));
                 evaluator.values().put("channel", text(reward, key));
                 evaluators.put(rewards.size() == 1 ? "held-out" : "held-out-" + reward, evaluator);
+            }
+            if (rewards.size() > 1 && schema.names(Evaluator.class).contains(OF_ALL_REWARDS)) {
+                // Its name sorts first, so a run is judged by the sum that it optimizes and not by one reward.
+                YamlNode.Mapping sum = ShortForms.map("type", plain(OF_ALL_REWARDS, key));
+                sum.values().put("samples", plain("1", key));
+                sum.values().put("sampling", ShortForms.map("temperature", plain("0", key)));
+                evaluators.put("held-out", sum);
             }
         }
         return new YamlNode.Mapping(evaluators, location(key));

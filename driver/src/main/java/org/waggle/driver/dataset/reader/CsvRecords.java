@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.TextFiles;
@@ -87,7 +88,7 @@ final class CsvRecords implements DataRecord.Reader {
         if (line == null) {
             return null;
         }
-        if (isOpen(line)) {
+        if (isOpen(line) || hasStrayQuote(line)) {
             return DataRecord.wrong(line.number(), "it has a quote that is never closed");
         }
         if (!TextFiles.isDecoded(line.raw())) {
@@ -157,6 +158,17 @@ final class CsvRecords implements DataRecord.Reader {
                 && last != null
                 && last.indexOf('\n') >= 0
                 && line.raw().chars().filter(letter -> letter == '"').count() % 2 == 1;
+    }
+
+    /**
+     * Returns whether a value has run from an unmatched quote into later lines. The parser keeps the opening quote of a
+     * value that does not end in one, whereas a value that truly starts with a quote has it escaped.
+     */
+    private boolean hasStrayQuote(Line line) {
+        String escaped = "\"" + dialect.escape() + "\"";
+        return Stream.of(line.values())
+                        .anyMatch(value -> value != null && value.startsWith("\"") && value.indexOf('\n') >= 0)
+                && !line.raw().contains(escaped);
     }
 
     private String misfit(Line line) {

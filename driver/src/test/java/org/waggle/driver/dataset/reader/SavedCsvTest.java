@@ -159,6 +159,12 @@ class SavedCsvTest {
     }
 
     @Test
+    void anUnmatchedQuoteDoesNotJoinRows() throws IOException {
+        assertThat(rows("q,a\n\"Best film,1\nDull,2\nA \"comedy\" at best,3\n\"\"\"So\"\"\nlong\",4\n"))
+                .containsExactly("line 2: it has a quote that is never closed", "4|\"So\"\nlong");
+    }
+
+    @Test
     void aLineBreakWithoutQuotesEndsARow() throws IOException {
         assertThat(rows("q,a\r\nc\nd,2\r\n"))
                 .containsExactly("line 2: it has 1 values for 2 columns (separated by ',')", "2|d");

@@ -2,13 +2,11 @@ package org.waggle.executor.score.evaluator;
 
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.waggle.common.data.Auto;
@@ -55,10 +53,8 @@ public record AllRewards(
 
     @Override
     public SortedSet<String> metrics() {
-        SortedSet<String> names = new TreeSet<>(Comparator.comparing((String name) -> !name.equals(Greedy.MEAN_SCORE))
-                .thenComparing(Comparator.naturalOrder()));
-        // The first metric chooses the best checkpoint by default.
-        names.addAll(List.of(Greedy.MEAN_SCORE, LENGTH, CLIPPED, EQUAL));
+        SortedSet<String> names = MetricOrder.startingWith(Greedy.MEAN_SCORE);
+        names.addAll(List.of(LENGTH, CLIPPED, EQUAL));
         weights.keySet().forEach(channel -> names.add(meanOf(channel)));
         return names;
     }
@@ -93,6 +89,11 @@ public record AllRewards(
     @Override
     public boolean readsChannel(String name) {
         return weights.containsKey(name);
+    }
+
+    @Override
+    public boolean supports(String mediaType) {
+        return true;
     }
 
     @Override

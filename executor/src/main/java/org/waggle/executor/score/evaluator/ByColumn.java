@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.ScoredGroup;
@@ -43,7 +42,8 @@ public record ByColumn(
 
     @Override
     public SortedSet<String> metrics() {
-        SortedSet<String> metrics = new TreeSet<>(evaluator.metrics());
+        SortedSet<String> metrics = MetricOrder.startingWith(evaluator.metrics().first());
+        metrics.addAll(evaluator.metrics());
         values.forEach(value -> evaluator.metrics().forEach(metric -> metrics.add(name(value, metric))));
         return metrics;
     }

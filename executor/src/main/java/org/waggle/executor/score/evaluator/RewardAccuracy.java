@@ -5,7 +5,6 @@ import java.util.OptionalDouble;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import org.waggle.common.data.Default;
@@ -50,7 +49,9 @@ public record RewardAccuracy(
 
     @Override
     public SortedSet<String> metrics() {
-        return new TreeSet<>(List.of(ACCURACY, BEST_OF_N, Greedy.MEAN_SCORE));
+        SortedSet<String> names = MetricOrder.startingWith(Greedy.MEAN_SCORE);
+        names.addAll(List.of(ACCURACY, BEST_OF_N));
+        return names;
     }
 
     @Override

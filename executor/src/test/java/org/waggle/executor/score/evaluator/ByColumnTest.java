@@ -41,7 +41,7 @@ class ByColumnTest {
     void aProblemCountsAmongAllAndAmongItsKind() {
         assertThat(BY_KIND.measure(scored("sums"))).isEqualTo(Map.of("pass@1", 0.5, "sums/pass@1", 0.5));
         assertThat(BY_KIND.measure(scored("others"))).isEqualTo(Map.of("pass@1", 0.5));
-        assertThat(BY_KIND.metrics()).containsExactly("bases/pass@1", "pass@1", "sums/pass@1");
+        assertThat(BY_KIND.metrics()).containsExactly("pass@1", "bases/pass@1", "sums/pass@1");
     }
 
     @Test

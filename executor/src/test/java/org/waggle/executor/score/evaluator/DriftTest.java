@@ -96,6 +96,6 @@ class DriftTest {
         assertThat(grouped.metrics())
                 .filteredOn(grouped::usesGeometricMean)
                 .containsExactlyInAnyOrder("perplexity", "a/perplexity");
-        assertThat(grouped.metrics().first()).isEqualTo("a/mean-score");
+        assertThat(grouped.metrics().first()).isEqualTo("mean-score");
     }
 }
