@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Held-out score of one evaluator: its pass@1 or its mean reward.
@@ -34,13 +35,18 @@ public record Accuracy(String metric, double value, double standardError) {
     /**
      * Returns the name of the metric that summarizes an evaluation. Uses the alphabetically first evaluator with a
      * pass@1, else the first with a mean reward. Prefers that evaluator's mean reward to its pass@1: they are equal for
-     * a 0/1 reward, but pass@1 stays at 0 for a graded reward that never reaches the threshold.
+     * a 0/1 reward, but pass@1 stays at 0 for a graded reward that never reaches the threshold. The default evaluator
+     * of one among several rewards gives way to that of their sum.
      */
     static Optional<String> headline(Set<String> metrics) {
         return first(metrics, SUFFIX)
                 .map(pass -> {
-                    String mean = PREFIX + evaluatorOf(pass) + MEAN_SUFFIX;
-                    return metrics.contains(mean) ? mean : pass;
+                    String own = evaluatorOf(pass);
+                    return Stream.of(own.replaceFirst("^held-out-.*", "held-out"), own)
+                            .map(evaluator -> PREFIX + evaluator + MEAN_SUFFIX)
+                            .filter(metrics::contains)
+                            .findFirst()
+                            .orElse(pass);
                 })
                 .or(() -> first(metrics, MEAN_SUFFIX));
     }

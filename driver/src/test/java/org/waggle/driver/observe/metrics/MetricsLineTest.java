@@ -50,6 +50,14 @@ class MetricsLineTest {
     }
 
     @Test
+    void theSumOfSeveralRewardsIsTheHeldOutScore() {
+        Map<String, Double> numbers = Map.of("eval/held-out-brief/pass@1", 0.9, "eval/held-out/mean-score", 1.5);
+
+        assertThat(new MetricsLine(1, "grpo", "policy", 1, numbers, List.of()).heldOutScore())
+                .contains(new Accuracy("eval/held-out/mean-score", 1.5, 0));
+    }
+
+    @Test
     void namesTheFieldThatIsNoNumber() {
         assertThatThrownBy(() -> MetricsLine.parse(
                         "{\"step\":1,\"phase\":\"sft\",\"node\":\"policy\",\"updates\":1,\"loss\":\"much\"}"))
