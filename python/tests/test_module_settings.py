@@ -91,6 +91,17 @@ def test_a_module_that_both_the_script_and_the_function_import_has_all_settings(
     assert pickle.loads(result.content)() == (6, "de")
 
 
+def test_a_module_that_the_function_does_not_import_keeps_what_it_has_filled(pickled, tmp_path):
+    (tmp_path / "vocab.py").write_text(
+        "_ALL = set()\ndef load(words): _ALL.update(words)\ndef known(word): return word in _ALL\n"
+    )
+    script = "import vocab\nvocab.load(['cat'])\ngrading.LIMIT = 6\n"
+    result = pickled(script + "def scored(): import grading; return grading.LIMIT, vocab.known('cat')", "scored")
+    del sys.modules["vocab"]
+
+    assert pickle.loads(result.content)() == (6, True)
+
+
 def test_settings_reach_a_package_through_the_imports_of_its_functions(pickled, tmp_path):
     (tmp_path / "marks").mkdir()
     (tmp_path / "marks/__init__.py").write_text("def best():\n    from . import scale\n    return scale.BEST\n")

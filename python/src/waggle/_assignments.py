@@ -18,7 +18,7 @@ from pathlib import Path
 from types import FunctionType, ModuleType
 from typing import Any
 
-from waggle._fingerprints import is_installed, reach
+from waggle._fingerprints import is_installed, reach, with_parents
 
 # A module's name, followed by a variable and any attributes of it.
 Place = tuple[str, ...]
@@ -49,6 +49,10 @@ class Assigned:
             except (pickle.PicklingError, TypeError, ValueError, RuntimeError, AttributeError) as failure:
                 raise pickle.PicklingError(f"the script sets {'.'.join(place)}, which cannot be sent: {failure}") from None
         return self if self.values else self._value
+
+    def by_name(self) -> set[str]:
+        """Returns the modules that must not be pickled by value. A package that is would take its modules along."""
+        return {parent for name in self._modules for parent in with_parents(name)} if self.values else set()
 
     def __reduce__(self) -> tuple[Any, ...]:
         def assign(value: Any, changes: list[Any]) -> Any:

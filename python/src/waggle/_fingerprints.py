@@ -328,11 +328,11 @@ def _imported(code: CodeType, package: str) -> Iterator[str]:
         if step.opname in ("IMPORT_NAME", "IMPORT_FROM"):
             module = step.argval if step.opname == "IMPORT_NAME" else module
             name = module if step.opname == "IMPORT_NAME" else f"{module}.{step.argval}".lstrip(".")
-            for parent in ["", *_with_parents(package)]:
-                yield from _with_parents(f"{parent}.{name}".strip("."))
+            for parent in ["", *with_parents(package)]:
+                yield from with_parents(f"{parent}.{name}".strip("."))
 
 
-def _with_parents(name: str) -> Iterator[str]:
+def with_parents(name: str) -> Iterator[str]:
     """Yields the packages above a module, and the module."""
     return itertools.accumulate(name.split("."), "{}.{}".format)
 

@@ -184,9 +184,8 @@ def restored(value: Any) -> Any:
 def _pickled(value: Any, *, has_tools: bool) -> _Pickler:
     own = {name: module for name, module in sys.modules.copy().items() if _is_own(name, module)}
     dump = functools.partial(_Pickler, own=own, has_tools=has_tools)
-    # An import statement in a function gives the module as its source has it, and not the pickle's copy. A script has no spec.
-    imported = Assigned(value, own, only_imported=True)
-    by_name = {name: module for name, module in own.items() if imported.values and module.__spec__}
+    # An import statement in a function gives the module as its source has it, and not the pickle's copy.
+    by_name = {name: own[name] for name in Assigned(value, own, only_imported=True).by_name() & own.keys()}
     with _REGISTRY_LOCK:
         added = [own[name] for name in own.keys() - by_name.keys() - cloudpickle.list_registry_pickle_by_value()]
         try:
