@@ -29,7 +29,9 @@ public final class Secrets {
 
     /** How a result begins if a tool has caught its own exception, as in the Python worker's {@code tools.py}. */
     private static final Pattern ERROR = Pattern.compile(
-            "(?i).{0,40}(error|exception|fail|traceback)(?!\\w*\\W?\\s*[:=]\\s*(null|none|false)\\s*[,})])");
+            "\\s*\\[?(?:(?i:(?:an )?(?:error|exception)|fail(?:ed|ure)?|traceback)|[\\w.]*(?:Error|Exception)"
+                    + "|\\{\\s*[\"'](?i:errors?)(?=[\"']))\\b"
+                    + "(?![\"']?\\s*[:=]\\s*(?i:null|none|false|0|\"\"|''|\\[\\]|\\{\\})\\s*[,})])");
 
     private static final Pattern NAME =
             Pattern.compile("(?i)(?:.*[-_])?headers|.*(?:authorization|token|password|secret|credentials|key)");

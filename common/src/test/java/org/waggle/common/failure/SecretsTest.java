@@ -47,6 +47,23 @@ class SecretsTest {
         assertThat(Secrets.redact(redacted)).isEqualTo(redacted);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
+            Find the error in python        | false
+            Terror of python                | false
+            {"text": "error in python"}     | false
+            {"error": null, "in": "python"} | false
+            {"error": "", "in": "python"}   | false
+            [ERROR] python                  | true
+            An error occurred in python     | true
+            requests.HTTPError: python      | true
+            {"error": "python"}             | true
+            """)
+    void aResultIsAnErrorOnlyIfItOpensLikeOne(String text, boolean isError) {
+        assertThat(Secrets.maskResult(text, List.of("python"), List.of()))
+                .isEqualTo(isError ? text.replace("python", "***") : text);
+    }
+
     @Test
     void knownValuesAreMaskedWhole() {
         assertThat(Secrets.mask("1 honeycomb", List.of("1", "honey", "honeycomb")))

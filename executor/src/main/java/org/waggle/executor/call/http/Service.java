@@ -157,6 +157,11 @@ public record Service(String url, Map<String, String> headers, int timeoutSecond
         return Secrets.maskResult(text, values(name -> true), values(Secrets::isSecretName));
     }
 
+    /** Masks only the long keys, for a task, which is no error however it begins. */
+    public String redactTask(String text) {
+        return Secrets.maskResult(text, List.of(), values(Secrets::isSecretName));
+    }
+
     /** Returns the values of the request's headers, query parameters and variables whose names pass a test. */
     private List<String> values(Predicate<String> isWanted) {
         List<Map.Entry<String, String>> named = new ArrayList<>();

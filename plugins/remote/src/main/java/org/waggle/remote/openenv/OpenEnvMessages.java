@@ -48,7 +48,7 @@ record OpenEnvMessages(OpenEnv settings) {
         }
         return first.isEmpty()
                 ? prompt
-                : Chats.appended(prompt, "\n\n", settings.service().redactResult(first));
+                : Chats.appended(prompt, "\n\n", settings.service().redactTask(first));
     }
 
     /** Returns what metadata adds to a prompt. It may hold the solution, so only texts named like a task count. */

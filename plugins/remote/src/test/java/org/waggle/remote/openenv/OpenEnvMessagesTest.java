@@ -95,6 +95,11 @@ class OpenEnvMessagesTest {
     }
 
     @Test
+    void aTaskIsNoErrorHoweverItBegins() throws JsonProcessingException {
+        assertThat(opening("", "{\"task\": \"Error: hunter2 is lost\"}")).isEqualTo("Error: hunter2 is lost");
+    }
+
+    @Test
     void otherMetadataNeedsAPrompt() throws JsonProcessingException {
         String metadata = "{\"status\": \"ready\", \"riddle\": \"2+2?\"}";
 

@@ -8,7 +8,7 @@ import sys
 from typing import Any
 
 from waggle_worker.columns import accepted
-from waggle_worker.errors import UsageError
+from waggle_worker.errors import UsageError, masked
 from waggle_worker.schemas import tool_schema
 from waggle_worker.threads import EpisodeThread
 from waggle_worker.tools import MAX_CHARACTERS, Tools, bounded, text_of, without_secrets
@@ -139,7 +139,7 @@ class GameScores:
 def opening(schemas: list[Any], separator: str, text: str) -> dict[str, Any]:
     if len(text) > MAX_CHARACTERS:
         raise UsageError(f"reset returned {len(text):,} characters (must be at most {MAX_CHARACTERS:,}, to fit into a prompt)")
-    return {"tools": schemas, "separator": separator, "text": without_secrets(text)}
+    return {"tools": schemas, "separator": separator, "text": masked(text, is_error=False)}
 
 
 def outcome(

@@ -21,7 +21,11 @@ WRONG_THREAD = ("signal only works in main thread", "SQLite objects created in a
 MAX_CHARACTERS = 1 << 20
 
 # How a result begins if a tool has caught its own exception. A field such as "error": null says that it has not.
-ERROR = re.compile(r"(?i).{0,40}(error|exception|fail|traceback)(?!\w*\W?\s*[:=]\s*(null|none|false)\s*[,})])")
+ERROR = re.compile(
+    r"\s*\[?(?:(?i:(?:an )?(?:error|exception)|fail(?:ed|ure)?|traceback)|[\w.]*(?:Error|Exception)"
+    r"""|\{\s*["'](?i:errors?)(?=["']))\b"""
+    r"""(?!["']?\s*[:=]\s*(?i:null|none|false|0|""|''|\[\]|\{\})\s*[,})])"""
+)
 
 # What a call returned, and what it raised.
 Result = tuple[Any, "BaseException | None"]
