@@ -59,6 +59,8 @@ class UnreadFilesIT {
         train.jsonl | test.csv
         train.jsonl validation.jsonl | test.csv
         data/train#.jsonl data/validation#.jsonl | test.csv
+        train_data.jsonl validation.jsonl | test.csv
+        train/part-00000-1f3a.c000.json validation/part-00000-2b.c000.json | test/part-00000-9c4e.c000.csv
         sums_train.jsonl sums_dev.jsonl | sums_test.csv
         train.jsonl test.jsonl | extra.jsonl
         train.jsonl test.jsonl | more/b.json

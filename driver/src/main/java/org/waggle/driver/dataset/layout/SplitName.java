@@ -80,12 +80,13 @@ public record SplitName(String name) {
         return path.substring(0, path.lastIndexOf('/') + 1) + topic(path);
     }
 
-    /** Returns the other words of a file's name, before any dot or the number of a shard. */
+    /** Returns the other words of a file's name, before any dot or the number of a shard. Spark's parts have none. */
     public static String topic(String path) {
-        return stem(SHARD.matcher(fileName(path)).replaceFirst("$1"))
-                .otherWords()
-                .toString()
-                .toLowerCase(Locale.ROOT);
+        List<String> words = stem(SHARD.matcher(fileName(path))
+                        .replaceFirst("$1")
+                        .replaceFirst("^part-[0-9]{5}.*", ""))
+                .otherWords();
+        return String.join(" ", words).toLowerCase(Locale.ROOT);
     }
 
     private static SplitName stem(String file) {

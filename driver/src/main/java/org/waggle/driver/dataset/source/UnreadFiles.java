@@ -57,8 +57,9 @@ public record UnreadFiles(Storage storage, Dataset settings) {
         boolean lacksTests = settings.preprocessing() instanceof Preprocessing.Standard
                 && !settings.heldOut().splitsTrainingData()
                 && files.stream().noneMatch(file -> file.use() != Use.NO_DATA && new SplitName(file.group()).isTest());
-        Set<String> topics =
-                trained.stream().map(file -> SplitName.topic(file.name())).collect(Collectors.toSet());
+        // A test file without a topic belongs to any train split.
+        Set<String> topics = Stream.concat(Stream.of(""), trained.stream().map(file -> SplitName.topic(file.name())))
+                .collect(Collectors.toSet());
         Predicate<String> isSpare = name -> isSplit
                 && SplitName.of(name).isHeldOut()
                 && !(lacksTests && SplitName.of(name).isTest() && topics.contains(SplitName.topic(name)));
