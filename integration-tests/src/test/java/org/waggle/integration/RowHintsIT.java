@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.spark.sql.types.Metadata;
@@ -266,7 +267,7 @@ class RowHintsIT {
 
     @Test
     void theNamesOfClassesSayWhichCompletionIsGood() throws IOException {
-        Map<String, Boolean> isFirstGood = Map.of(
+        Map<String, Boolean> isFirstGood = new HashMap<>(Map.of(
                 "'desirable', 'undesirable'", true,
                 "'correct', 'wrong'", true,
                 "'wrong', 'correct'", false,
@@ -275,7 +276,15 @@ class RowHintsIT {
                 "'pos', 'neg'", true,
                 "'False', 'True'", false,
                 "'0', '1'", false,
-                "'neg', 'pos'", false);
+                "'neg', 'pos'", false));
+        isFirstGood.putAll(Map.of(
+                "'reject', 'accept'", false,
+                "'dispreferred', 'preferred'", false,
+                "'invalid', 'valid'", false,
+                "'downvote', 'upvote'", false,
+                "'not_relevant', 'relevant'", false,
+                "'grounded', 'ungrounded'", true,
+                "'biased', 'unbiased'", false));
         for (Map.Entry<String, Boolean> names : isFirstGood.entrySet()) {
             assertThat(shown(rated(names.getKey()), "sft"))
                     .as(names.getKey())

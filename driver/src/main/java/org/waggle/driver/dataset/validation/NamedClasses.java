@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.spark.sql.Row;
 import org.waggle.common.failure.RunException;
@@ -29,6 +30,12 @@ import org.waggle.executor.score.reward.judge.JudgeReward;
  * @param names the class names of each such column
  */
 public record NamedClasses(RowDecoder decoder, Map<String, List<String>> names) implements RowDecoder.Wrapper {
+    private static final Pattern GOOD = Pattern.compile("(?i)pos(itive)?|accept|preferred|valid|upvoted?");
+
+    /** It includes faults, whose negations are the good class. */
+    private static final Pattern BAD = Pattern.compile("(?i)neg(ative)?|reject|dispreferred|invalid|downvoted?"
+            + "|biased|spam|offensive|abusive|hate(ful)?|violent|flagged|ambiguous");
+
     /**
      * Returns a decoder that names the classes in the completion's, the answer's and the label's column. Indices stay
      * if they point to the choices of a question, or if only the user's code reads them.
@@ -75,9 +82,11 @@ public record NamedClasses(RowDecoder decoder, Map<String, List<String>> names) 
         }
         List<String> known =
                 classes.stream().flatMap(name -> rating(name).stream()).toList();
-        if (known.isEmpty()
-                || (known.size() == classes.size()
-                        && known.stream().map(Labels::isNegative).distinct().count() == 1)) {
+        if (known.isEmpty()) {
+            return byNegation(classes);
+        }
+        if (known.size() == classes.size()
+                && known.stream().map(Labels::isNegative).distinct().count() == 1) {
             return Optional.empty();
         }
         String opposite = Labels.isNegative(known.get(0)) ? "1" : "0";
@@ -86,14 +95,25 @@ public record NamedClasses(RowDecoder decoder, Map<String, List<String>> names) 
                 .toList());
     }
 
+    /** Of two classes such as {@code grounded} and {@code ungrounded}, the negated one is bad. */
+    private static Optional<List<String>> byNegation(List<String> classes) {
+        List<String> labels = classes.stream()
+                .map(name -> classes.stream()
+                                .anyMatch(other -> name.matches("(?i)(un|in|dis|non|not)[-_ ]?" + Pattern.quote(other)))
+                        ? "0"
+                        : "1")
+                .toList();
+        return classes.size() == 2 && labels.contains("0") ? Optional.of(labels) : Optional.empty();
+    }
+
     private static Optional<String> rating(String name) {
         if (Labels.isWord(name)) {
             return Optional.of(name);
         }
-        if (Trait.REJECTION.hasWord(name) || name.matches("(?i)neg(ative)?")) {
+        if (Trait.REJECTION.hasWord(name) || BAD.matcher(name).matches()) {
             return Optional.of("0");
         }
-        return Trait.APPROVAL.hasWord(name) || name.matches("(?i)pos(itive)?") ? Optional.of("1") : Optional.empty();
+        return Trait.APPROVAL.hasWord(name) || GOOD.matcher(name).matches() ? Optional.of("1") : Optional.empty();
     }
 
     /** Numbers rate by their index, which says nothing about other names. */
