@@ -136,6 +136,13 @@ class EpisodeCommandsIT {
 
     private void assertItsEnvironmentIsLoadedOnlyOnRequest(String run) {
         assertRefused(Waggle.run("generate", run, "Hi"), "with the environment counter; add --environment " + run);
+        String export = run + "-export";
+        succeeded(Waggle.run("export", run, "--out", export));
+        assertRefused(Waggle.run("generate", export, "Hi"), "Missing value: --environment");
+        assertRefused(
+                onSpark("evaluate", export, "--task=" + folder.resolve("chats.jsonl"), "--reward=random"),
+                "Missing value: --environment");
+        succeeded(Waggle.run("generate", export, "Hi", "--environment=none", "--max-tokens=2"));
         assertThat(succeeded(Waggle.run("generate", run, "Hi", "--environment=none", "--max-tokens=2"))
                         .out())
                 .doesNotContain("Start at ");

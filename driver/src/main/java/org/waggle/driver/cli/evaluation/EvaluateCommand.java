@@ -309,8 +309,9 @@ public final class EvaluateCommand implements Runnable {
                 ? Storage.shown(folders.modelFolder(source, choice.choice()).folder())
                 : source;
         RunResolutionContext context = spark.resolutionContext(lazy);
-        Evaluation.Inputs inputs =
-                new FlagRecipe(task, path, opened, task.environment().read(spark, source), context).inputs(overrides());
+        Evaluation.Inputs inputs = new FlagRecipe(
+                        task, path, opened, task.environment().read(spark, source, opened), context)
+                .inputs(overrides());
         Model model = choice.readFor(inputs.recipe(), spark.storage(), source);
         Optional<UnseenRows.Choice> rows = context.hasDecided(".held-out")
                 ? Optional.of(new UnseenRows(List.of(path))::writeToEvaluate)

@@ -140,7 +140,7 @@ public final class GenerateCommand implements Callable<Integer> {
     private int printTexts(InferenceModel saved) {
         outputs.requireNone();
         List<Problem> problems = images.addedTo(given.problems(saved), saved.spec());
-        Optional<EnvironmentSpec> named = environment.read(new SparkOptions(), given.source());
+        Optional<EnvironmentSpec> named = environment.read(new SparkOptions(), given.source(), saved);
         isChat = given.hasChats() || images.areGiven() || (!given.hasPlainTexts() && readsAsMessages(saved, problems));
         InferencePlan plan = InferencePlan.of(saved, sharedGpu());
         return plan.run(MemoryAdvice.GENERATING_COMMAND, () -> {
@@ -199,9 +199,7 @@ public final class GenerateCommand implements Callable<Integer> {
 
     /** Generates media files, using the empty prompt if none is given. */
     private int writeOutputs(InferenceModel saved, MediaShape shape) {
-        if (given.hasChats()
-                || !system.isEmpty()
-                || environment.read(new SparkOptions(), given.source()).isPresent()) {
+        if (given.hasChats() || !system.isEmpty() || environment.isGiven()) {
             throw RunException.input(
                     "%s", MediaCheck.unsupported("--chat, --system or --environment", shape.mediaType()));
         }

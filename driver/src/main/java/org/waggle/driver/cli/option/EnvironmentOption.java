@@ -9,6 +9,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.run.resolve.EnvironmentSpec;
 import org.waggle.executor.model.RunFolders;
+import org.waggle.executor.rollout.inference.InferenceModel;
 import picocli.CommandLine.Option;
 
 /**
@@ -36,12 +37,16 @@ public final class EnvironmentOption {
     /**
      * Returns the environment that {@code --environment} names, if any.
      *
-     * @throws RunException if the option is unset although the model's run used an environment
+     * @throws RunException if the option is unset although the model was trained in an environment
      */
-    public Optional<EnvironmentSpec> read(SparkOptions spark, String model) {
+    public Optional<EnvironmentSpec> read(SparkOptions spark, String source, InferenceModel model) {
         if (spec == null) {
             RunFolders runs = new RunFolders(spark.storage());
-            run(runs, model).ifPresent(run -> requireNone(runs, run));
+            run(runs, source).ifPresent(run -> requireNone(runs, run));
+            if (model.limitsOfEpisodes().isPresent()) {
+                throw RunException.input(
+                        "Missing value: --environment (the model was trained in an environment; add --environment with its run or recipe, or --environment none for single turns)");
+            }
         }
         return Optional.ofNullable(spec)
                 .filter(any -> isGiven())
