@@ -33,9 +33,13 @@ def test_another_prompt_column_fills_the_template_for_all_compared_models(spark,
     model = waggle.Sft(TINY_MODEL, steps=1, settings=FORMAT).fit(table, tmp_path / "run").setParams(maxTokens=8, temperature=1.0)
     base = waggle.Model(TINY_MODEL).setParams(maxTokens=8, temperature=1.0)
 
-    def answers(column):
+    def answers(column, **named):
         rows = spark.createDataFrame([("Two seats.", "2")], f"{column} string, label string")
-        compared = waggle.evaluate({"base": base, "sft": model}, rows, reward="random").rows.first()
-        return model.transform(rows).first().answer, compared.base.text, compared.sft.text
+        compared = waggle.evaluate({"base": base, "sft": model}, rows, reward="random", **named).rows.first()
+        return model.transform(rows, question=named.get("inputCol")).first().answer, compared.base.text, compared.sft.text
 
-    assert answers("question") == answers("text")
+    trained = answers("text")
+    assert answers("question") == trained
+    assert answers("body", inputCol="body") == trained
+    model.setInputCol("body")
+    assert answers("body") == trained

@@ -12,6 +12,8 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.hadoop.conf.Configuration;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -100,6 +102,20 @@ class ContinuedModelIT {
         assertThat(score.apply("'Extract: A table.' prompt")).isEqualTo(trained);
         assertThatThrownBy(() -> score.apply("explode(array('A table.', 'Extract: A table.')) prompt"))
                 .hasMessageStartingWith("Missing value: the column ticket (the model's prompts in training were");
+    }
+
+    @Test
+    void aNamedColumnFillsTheTemplateWhereItCan() {
+        TableModel model = TableModel.open(SharedSpark.session(), first);
+        Dataset<Row> table = SharedSpark.session()
+                .sql("select '2' party, 'A table.' ticket, 'A table.' body, 'Extract: A table.' whole,"
+                        + " explode(array('A table.', 'Extract: A table.')) mixed");
+        Function<String, Double> score =
+                input -> model.scored(table, input, "party", "score").first().getAs("score");
+        double trained = score.apply("Extract: {ticket}");
+
+        assertThat(List.of("ticket", "body", "whole")).map(score).containsOnly(trained);
+        assertThat(score.apply("{body}")).isNotEqualTo(trained).isEqualTo(score.apply("mixed"));
     }
 
     @Test

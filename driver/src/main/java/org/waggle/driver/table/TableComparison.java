@@ -182,17 +182,23 @@ public record TableComparison(String reward, String label, String input, List<St
 
     /** Returns a model's prompt column; empty if it is to infer it. */
     private String prompts(List<Contender> models, int index, Judging judging, Dataset<Row> rows) {
-        String prompts = input.isEmpty() ? models.get(index).ownInput(TableColumns.of(rows)) : input;
-        if (!prompts.isEmpty()) {
-            return prompts;
-        }
-        String column = TableRoles.ownPrompt(judging.roles());
-        // A model that Waggle has not trained is asked as the first trained one is.
-        String shared = Stream.concat(Stream.of(models.get(index)), models.stream())
+        Contender model = models.get(index);
+        // A model that Waggle has not trained is asked as the first trained one is, unless it has another column.
+        Contender trained = Stream.concat(Stream.of(model), models.stream())
                 .filter(Contender::isTrained)
                 .findFirst()
-                .map(trained -> new TrainedTemplate(trained.model().model(), rows).around(column))
-                .orElse(column);
+                .orElse(model);
+        TrainedTemplate template = new TrainedTemplate(trained.model().model(), rows);
+        String own = model.ownInput(TableColumns.of(rows));
+        String named = input.isEmpty() ? trained.input() : input;
+        if (input.isEmpty() && !own.isEmpty() && !own.equals(named)) {
+            return own;
+        }
+        if (!named.isEmpty()) {
+            return template.around(named, true);
+        }
+        String column = TableRoles.ownPrompt(judging.roles());
+        String shared = template.around(column, false);
         // Without a label, the first model infers the column as transform does, which refuses to omit part of a prompt.
         return index > 0 || judging.label() != null || hasOwnInput(models, rows) || !shared.equals(column)
                 ? shared

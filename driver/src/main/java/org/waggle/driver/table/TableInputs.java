@@ -122,18 +122,18 @@ record TableInputs(
         return model.spec().prompts() instanceof PromptRecipe.Chat;
     }
 
-    /** Returns the inputs with an inferred column of prompts in the {@link TrainedTemplate}. */
+    /** Returns the inputs with the column of prompts in the {@link TrainedTemplate}. */
     TableInputs inTemplate(Dataset<Row> rows) {
         // A column that is scored itself holds documents or conversations.
         String prompt =
-                isNamed || others.contains(prompt()) ? prompt() : new TrainedTemplate(model, rows).around(prompt());
+                others.contains(prompt()) ? prompt() : new TrainedTemplate(model, rows).around(prompt(), isNamed);
         if (prompt.equals(prompt())) {
             return this;
         }
         Map<String, String> all = new TreeMap<>(roles);
         all.keySet().removeAll(List.of(RowTask.TEXT, RowTask.MESSAGES));
         all.put(RowTask.PROMPT, prompt);
-        return new TableInputs(table, model, all, others, false);
+        return new TableInputs(table, model, all, others, isNamed);
     }
 
     /** Returns the inputs with one more column; an empty name adds none. */

@@ -11,21 +11,22 @@ import org.waggle.driver.dataset.schema.ColumnTemplate;
 import org.waggle.executor.prompt.task.RowTask;
 import org.waggle.executor.rollout.inference.InferenceModel;
 
-/** Keeps the template of a model's prompts for a table that has none of the template's columns. */
+/** Keeps the template of a model's prompts when another column is given as the prompt. */
 record TrainedTemplate(InferenceModel model, Dataset<Row> rows) {
     private static final int SURVEYED_ROWS = 50;
 
     /**
-     * Returns the template around a column of prompts that was inferred, or the column if its values are whole prompts.
+     * Returns the template around a column of prompts, or the column if its values are whole prompts.
      *
+     * @param isNamed whether the user has named the column, which is then used as it is in place of an error
      * @throws RunException if that cannot be told, or the column alone cannot fill the template
      */
-    String around(String column) {
+    String around(String column, boolean isNamed) {
         String template = model.columns().getOrDefault(RowTask.PROMPT, "");
         TableColumns table = TableColumns.of(rows);
         if (!ColumnTemplate.is(template)
-                || table.has(template)
-                || ColumnTemplate.paths(template).stream().anyMatch(table::has)
+                || template.equals(column)
+                || (!isNamed && ColumnTemplate.paths(template).stream().anyMatch(table::has))
                 || table.find(column)
                         .filter(found -> found.type() instanceof StringType && !table.isTemplate(column))
                         .isEmpty()) {
@@ -37,11 +38,19 @@ record TrainedTemplate(InferenceModel model, Dataset<Row> rows) {
             if (!areWhole.contains(false)) {
                 return column;
             }
+            String renamed = ColumnTemplate.renamed(template, column);
             if (!areWhole.contains(true)
+                    && table.isTemplate(renamed)
                     && ColumnTemplate.paths(template).size() == 1
-                    && new TableRoles(table).inferred(column).keySet().stream().noneMatch(RowTask::extendsText)) {
-                return ColumnTemplate.renamed(template, column);
+                    && new TableRoles(table)
+                            .inferred(column).keySet().stream()
+                                    .filter(RowTask::extendsText)
+                                    .allMatch(model.columns()::containsKey)) {
+                return renamed;
             }
+        }
+        if (isNamed) {
+            return column;
         }
         throw RunException.input(
                 "Missing value: the column %s (the model's prompts in training were %s; rename a column, or name the"
