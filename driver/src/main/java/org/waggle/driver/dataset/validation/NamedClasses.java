@@ -30,9 +30,9 @@ import org.waggle.executor.score.reward.judge.JudgeReward;
  * @param names the class names of each such column
  */
 public record NamedClasses(RowDecoder decoder, Map<String, List<String>> names) implements RowDecoder.Wrapper {
-    private static final Pattern GOOD = Pattern.compile("(?i)pos(itive)?|accept|preferred|valid|upvoted?");
+    private static final Pattern GOOD =
+            Pattern.compile("(?i)pos(itive)?|accept|preferred|valid|relevant|grounded|upvoted?");
 
-    /** It includes faults, whose negations are the good class. */
     private static final Pattern BAD = Pattern.compile("(?i)neg(ative)?|reject|dispreferred|invalid|downvoted?"
             + "|biased|spam|offensive|abusive|hate(ful)?|violent|flagged|ambiguous");
 
@@ -82,28 +82,15 @@ public record NamedClasses(RowDecoder decoder, Map<String, List<String>> names) 
         }
         List<String> known =
                 classes.stream().flatMap(name -> rating(name).stream()).toList();
-        if (known.isEmpty()) {
-            return byNegation(classes);
-        }
-        if (known.size() == classes.size()
-                && known.stream().map(Labels::isNegative).distinct().count() == 1) {
+        if (known.isEmpty()
+                || (known.size() == classes.size()
+                        && known.stream().map(Labels::isNegative).distinct().count() == 1)) {
             return Optional.empty();
         }
         String opposite = Labels.isNegative(known.get(0)) ? "1" : "0";
         return Optional.of(classes.stream()
                 .map(name -> rating(name).orElse(classes.size() > 2 ? name : opposite))
                 .toList());
-    }
-
-    /** Of two classes such as {@code grounded} and {@code ungrounded}, the negated one is bad. */
-    private static Optional<List<String>> byNegation(List<String> classes) {
-        List<String> labels = classes.stream()
-                .map(name -> classes.stream()
-                                .anyMatch(other -> name.matches("(?i)(un|in|dis|non|not)[-_ ]?" + Pattern.quote(other)))
-                        ? "0"
-                        : "1")
-                .toList();
-        return classes.size() == 2 && labels.contains("0") ? Optional.of(labels) : Optional.empty();
     }
 
     private static Optional<String> rating(String name) {
