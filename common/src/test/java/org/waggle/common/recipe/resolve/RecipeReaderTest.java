@@ -96,6 +96,7 @@ class RecipeReaderTest {
             scheduled:
               type: series
               new-data: {type: partition, name: date, leave-newest: true}
+              replay: 0.25
               min-problems: 100
               start: newest
               metric: held-out/pass@1
@@ -107,7 +108,7 @@ class RecipeReaderTest {
         assertThat(series.read().scheduled())
                 .isEqualTo(new ScheduledRecipe.Series(
                         new NewDataRecipe.Partition("date", true),
-                        0.5,
+                        0.25,
                         100,
                         StartRecipe.NEWEST,
                         "held-out/pass@1",
