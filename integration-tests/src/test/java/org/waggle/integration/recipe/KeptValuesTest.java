@@ -152,6 +152,16 @@ class KeptValuesTest {
                 .isEqualTo(keys(then));
     }
 
+    @Test
+    void aBegunRunGainsNoEvaluator() {
+        String two = RECIPE.replace("{correct: math}", "{a: math, b: random}");
+        Recipe then = reader().read("my.yaml", two, List.of("evaluators={held-out-a: {channel: a}}"));
+        BegunRun run = new BegunRun("stored", writer.write(then), Optional.of(two), false, notes::add);
+
+        assertThat(keys(reader().continuing(Optional.of(run)).read("my.yaml", two, List.of())))
+                .isEqualTo(keys(then));
+    }
+
     private Recipe stored() {
         return reader().read(
                         "my.yaml",

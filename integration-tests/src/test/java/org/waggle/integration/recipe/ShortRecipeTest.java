@@ -165,6 +165,17 @@ class ShortRecipeTest {
     }
 
     @Test
+    void theSumThatJudgesARunHasTheWeightsOfANestedComposer() {
+        Recipe recipe = read(
+                TEN_LINES,
+                "rewards={right: math, other: random}",
+                "phases.grpo.composer={type: gated, channel: right, composer: {type: weighted-sum, weights: {right: 1, other: 0.1}}}");
+
+        assertThat(recipe.evaluators().get("held-out"))
+                .hasFieldOrPropertyWithValue("weights", Map.of("right", 1.0, "other", 0.1));
+    }
+
+    @Test
     void nodesHaveTheDefaultsToo() {
         Recipe recipe = read(TEN_LINES, "nodes={ada: {}, ben: {task: {path: more.jsonl, max-tokens: 9}}}");
 

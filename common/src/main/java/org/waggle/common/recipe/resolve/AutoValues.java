@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.waggle.common.data.Split;
 import org.waggle.common.failure.RunException;
@@ -130,10 +131,15 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
         return new YamlNode.Mapping(weights, location(key));
     }
 
+    /** Returns the weights of the last phase that has any, which may be those of a composer within its own. */
     private Optional<YamlNode> trainedWeights() {
-        String last = lastPhase();
-        return node(last + ".composer.weights")
-                .filter(weights -> names(last + ".rewards").isEmpty())
+        return IntStream.range(0, YamlPath.items(recipe, "phases").size())
+                .mapToObj("phases[%d]"::formatted)
+                .filter(phase -> names(phase + ".rewards").isEmpty())
+                .flatMap(phase ->
+                        Stream.iterate(phase + ".composer", path -> node(path).isPresent(), path -> path + ".composer"))
+                .flatMap(composer -> node(composer + ".weights").stream())
+                .reduce((earlier, later) -> later)
                 .map(YamlNode::copy);
     }
 

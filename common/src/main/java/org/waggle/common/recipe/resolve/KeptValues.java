@@ -66,6 +66,9 @@ record KeptValues(BegunRun run, Optional<YamlNode> stored, Optional<YamlNode> gi
                 stored.get() instanceof YamlNode.Mapping then && then.values().isEmpty();
         boolean isWhole = !isStated(own) && (wasEmpty || OF_NAMES.matcher(path).matches());
         if (own instanceof YamlNode.Mapping keys && !isWhole && type(own).equals(type(stored.get()))) {
+            if (path.equals("evaluators")) {
+                keys.values().entrySet().removeIf(each -> below(each.getKey()).isNewDefault(each.getValue()));
+            }
             keys.values().replaceAll((key, value) -> below(key).in(value, RecordReader.below(path, key)));
             return own;
         }
@@ -96,6 +99,13 @@ record KeptValues(BegunRun run, Optional<YamlNode> stored, Optional<YamlNode> gi
         return own instanceof YamlNode.Scalar name
                 && stored.orElse(null) instanceof YamlNode.Scalar then
                 && then.text().matches(Pattern.quote(name.text()) + "@" + ModelRecipe.COMMIT);
+    }
+
+    /** Whether the run lacks a value that neither the user nor an edit has brought in. */
+    private boolean isNewDefault(YamlNode own) {
+        return stored.isEmpty()
+                && !isStated(own)
+                && (unedited.isPresent() || run.given().isEmpty());
     }
 
     private KeptValues below(String step) {
