@@ -30,6 +30,7 @@ public final class Secrets {
     /** How a result begins if a tool has caught its own exception, as in the Python worker's {@code tools.py}. */
     private static final Pattern ERROR = Pattern.compile(
             "\\s*\\[?(?:(?i:(?:an )?(?:error|exception)|fail(?:ed|ure)?|traceback)|[\\w.]*(?:Error|Exception)"
+                    + "|(?:\\w+ ){1,2}(?i:error|exception|failed)(?=:| \\d{3})"
                     + "|\\{\\s*[\"'](?i:errors?)(?=[\"']))\\b"
                     + "(?![\"']?\\s*[:=]\\s*(?i:null|none|false|0|\"\"|''|\\[\\]|\\{\\})\\s*[,})])");
 

@@ -23,6 +23,7 @@ MAX_CHARACTERS = 1 << 20
 # How a result begins if a tool has caught its own exception. A field such as "error": null says that it has not.
 ERROR = re.compile(
     r"\s*\[?(?:(?i:(?:an )?(?:error|exception)|fail(?:ed|ure)?|traceback)|[\w.]*(?:Error|Exception)"
+    r"|(?:\w+ ){1,2}(?i:error|exception|failed)(?=:| \d{3})"
     r"""|\{\s*["'](?i:errors?)(?=["']))\b"""
     r"""(?!["']?\s*[:=]\s*(?i:null|none|false|0|""|''|\[\]|\{\})\s*[,})])"""
 )
