@@ -8,10 +8,12 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.waggle.common.storage.Json;
 import org.waggle.driver.dataset.format.Fingerprint;
+import org.waggle.driver.dataset.reader.RowColumns;
 import org.waggle.driver.dataset.reader.RowDecoder;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.ColumnPath;
@@ -33,6 +35,8 @@ public record RowKeys(RowTask task, boolean readsAll) implements Serializable {
     private static final Pattern STAMP = Pattern.compile(
             "(?i)(.*_)?(at|ts|timestamp)|_?(load|ingest|etl|sync|update|modifi|creat)[a-z]*?_?(at|date|time|dt)");
 
+    private static final Pattern IMAGE = Pattern.compile("(?i)\\.(png|jpe?g|webp|gif|bmp|tiff?)\"");
+
     /** Opens rows with the columns that their keys need. */
     Source open(SparkSession spark, DataOrigin rows) {
         return Source.open(spark, task, rows, readsAll ? Source.Selection.ALL : Source.Selection.WITH_ROLE);
@@ -48,7 +52,12 @@ public record RowKeys(RowTask task, boolean readsAll) implements Serializable {
     /** Rows that cannot be read are alike if their fault is, and so are counted as repeats. */
     private String content(RowDecoder decoder, Row row) {
         try {
-            return Json.line(values(decoder.decode(row)));
+            String values = Json.line(values(decoder.decode(row)));
+            String file = row.getAs(RowColumns.FILE);
+            // The path of an image may be relative to the row's file, so each day's folder may have its own 001.png.
+            return !file.isEmpty() && IMAGE.matcher(values).find()
+                    ? values + new Path(file).getParent().getName()
+                    : values;
         } catch (BadRow e) {
             return e.reason();
         }
@@ -57,6 +66,10 @@ public record RowKeys(RowTask task, boolean readsAll) implements Serializable {
     private SortedMap<String, Object> values(JsonNode row) throws BadRow {
         SortedMap<String, Object> values = new TreeMap<>();
         for (Map.Entry<String, String> role : task.columns().entrySet()) {
+            // Other wording makes other questions, which a run could not tell from those that were held out.
+            if (ColumnTemplate.is(role.getValue())) {
+                values.put(role.getKey(), role.getValue());
+            }
             List<String> paths = ColumnTemplate.paths(role.getValue());
             for (int part = 0; part < paths.size(); part++) {
                 put(values, role.getKey() + " " + part, ColumnPath.value(row, paths.get(part)));

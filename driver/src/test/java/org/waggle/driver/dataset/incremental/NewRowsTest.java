@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.Row;
@@ -34,6 +35,7 @@ import org.waggle.common.recipe.ScheduledRecipe;
 import org.waggle.common.recipe.StartRecipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.Settings;
+import org.waggle.driver.dataset.reader.RowColumns;
 import org.waggle.driver.dataset.source.DataOrigin;
 import org.waggle.driver.dataset.source.Source;
 import org.waggle.driver.spark.HadoopSettings;
@@ -200,6 +202,27 @@ class NewRowsTest {
         rows.add(RowFactory.create("b", 2));
 
         assertThat(night(table(rows, 1), rule)).containsExactlyInAnyOrder("b", "wrong");
+    }
+
+    @Test
+    void anImageOfTheSameNameInAnotherFolderIsAnotherRow() throws IOException {
+        List<FileStatus> files = new ArrayList<>();
+        for (String day : List.of("1", "2")) {
+            java.nio.file.Path rows =
+                    Files.createDirectory(folder.resolve("day" + day)).resolve("data.jsonl");
+            Files.writeString(rows, "{\"text\": \"001.png\", \"day\": %s}".formatted(day));
+            files.addAll(storage().list(storage().qualified(rows.getParent().toString())));
+            DataIncrement found =
+                    find(new DataOrigin.Files(files, List.of()), DEFAULT).orElseThrow();
+
+            assertThat(new RowKeys(TASK, false)
+                            .open(spark(), found.added())
+                            .rows()
+                            .collectAsList())
+                    .singleElement()
+                    .matches(row -> row.<String>getAs(RowColumns.FILE).contains("day" + day));
+            finish(found);
+        }
     }
 
     @Test
