@@ -67,7 +67,7 @@ record KeptValues(BegunRun run, Optional<YamlNode> stored, Optional<YamlNode> gi
         boolean isWhole = !isStated(own) && (wasEmpty || OF_NAMES.matcher(path).matches());
         if (own instanceof YamlNode.Mapping keys && !isWhole && type(own).equals(type(stored.get()))) {
             if (path.equals("evaluators")) {
-                keys.values().entrySet().removeIf(each -> below(each.getKey()).isNewDefault(each.getValue()));
+                keys.values().entrySet().removeIf(each -> isNewDefault(each.getKey(), each.getValue()));
             }
             keys.values().replaceAll((key, value) -> below(key).in(value, RecordReader.below(path, key)));
             return own;
@@ -102,10 +102,10 @@ record KeptValues(BegunRun run, Optional<YamlNode> stored, Optional<YamlNode> gi
     }
 
     /** Whether the run lacks a value that neither the user nor an edit has brought in. */
-    private boolean isNewDefault(YamlNode own) {
-        return stored.isEmpty()
+    private boolean isNewDefault(String key, YamlNode own) {
+        return below(key).stored.isEmpty()
                 && !isStated(own)
-                && (unedited.isPresent() || run.given().isEmpty());
+                && (unedited.isEmpty() || below(key).unedited.isPresent());
     }
 
     private KeptValues below(String step) {
