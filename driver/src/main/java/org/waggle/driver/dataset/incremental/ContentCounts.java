@@ -74,7 +74,7 @@ public record ContentCounts(Dataset<Row> counts) {
     }
 
     /** Returns the copies that the other rows have too. */
-    public ContentCounts among(ContentCounts others) {
+    ContentCounts among(ContentCounts others) {
         return combined(others, (own, other) -> least(own, other));
     }
 

@@ -122,11 +122,6 @@ public record ColumnName(List<String> words) {
         return words.size() == 1 && (WEIGHTS.contains(last()) || last().equals("count"));
     }
 
-    /** Whether it is named like a point in time. */
-    public boolean isTime() {
-        return hasAny(TIMES);
-    }
-
     /** Whether it says which row this is or when it was made, as {@code task_id} and {@code created_at} do. */
     public boolean isStamp() {
         return IDS.contains(last()) || TIMES.contains(last());
