@@ -211,7 +211,7 @@ class NewRowsTest {
             java.nio.file.Path rows =
                     Files.createDirectory(folder.resolve("day" + day)).resolve("data.jsonl");
             Files.writeString(rows, "{\"text\": \"001.png\", \"day\": %s}".formatted(day));
-            files.addAll(storage().list(storage().qualified(rows.getParent().toString())));
+            files.addAll(storage().list(storage().qualified(folder + "/day" + day)));
             DataIncrement found =
                     find(new DataOrigin.Files(files, List.of()), DEFAULT).orElseThrow();
 
